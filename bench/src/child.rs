@@ -9,6 +9,9 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::time::TimeValLike;
+
 use crate::AnyError;
 use crate::engine::{Measured, peak_bytes, resident_bytes, ticked_seconds};
 
@@ -32,7 +35,7 @@ pub struct Bounds {
     pub gigabytes_max: u64,
 }
 
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const LOOK_EVERY: Duration = Duration::from_millis(5);
 
 /// Runs a command, and ends it when it breaks a bound.
 pub fn run(command: &mut Command, bounds: Bounds) -> Result<Ended, AnyError> {
@@ -43,7 +46,7 @@ pub fn run(command: &mut Command, bounds: Bounds) -> Result<Ended, AnyError> {
         if child.try_wait()?.is_some() {
             break None;
         }
-        if ticked_seconds(&id, false) >= bounds.seconds_max as f64 {
+        if ticked_seconds(&id) >= bounds.seconds_max as f64 {
             break Some(Ended::TooSlow(bounds.seconds_max));
         }
         if resident_bytes(&id) > bounds.gigabytes_max << 30 {
@@ -83,7 +86,7 @@ pub fn whole(command: &mut Command) -> Result<Whole, AnyError> {
 
 /// Like [`whole`], for a command that must exit with one of these codes.
 pub fn whole_with_codes(command: &mut Command, codes: &[i32]) -> Result<Whole, AnyError> {
-    let used = ticked_seconds("self", true);
+    let used = seconds_of_children()?;
     let begun = Instant::now();
     let mut child = command.stdout(Stdio::null()).spawn()?;
     let id = child.id().to_string();
@@ -99,8 +102,14 @@ pub fn whole_with_codes(command: &mut Command, codes: &[i32]) -> Result<Whole, A
     if !status.code().is_some_and(|code| codes.contains(&code)) {
         return Err(format!("{} failed with {status}", command.get_program().display()).into());
     }
-    let processor_seconds = ticked_seconds("self", true) - used;
+    let processor_seconds = seconds_of_children()? - used;
     Ok(Whole { seconds, processor_seconds, peak_bytes: peak })
+}
+
+/// Returns the CPU time of all children that have exited.
+fn seconds_of_children() -> Result<f64, AnyError> {
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN)?;
+    Ok((usage.user_time() + usage.system_time()).num_microseconds() as f64 / 1e6)
 }
 
 /// Returns the median.

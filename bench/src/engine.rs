@@ -76,13 +76,13 @@ fn processor_seconds() -> f64 {
     nanoseconds.sum::<f64>() / 1e9
 }
 
-/// Seconds that a process used so far, or with `of_children` its ended children, in hundredths.
-pub fn ticked_seconds(process: &str, of_children: bool) -> f64 {
+/// Seconds that a process used so far, in hundredths.
+pub fn ticked_seconds(process: &str) -> f64 {
     const TICKS_PER_SECOND: f64 = 100.0;
     let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
     // The name in parentheses may hold blanks. Behind it user and system time are the 12th and 13th
-    // field, and those of children the next two.
+    // field.
     let behind_name = stat.rsplit(')').next().unwrap_or_default();
-    let ticks = behind_name.split_whitespace().skip(if of_children { 13 } else { 11 }).take(2);
+    let ticks = behind_name.split_whitespace().skip(11).take(2);
     ticks.filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / TICKS_PER_SECOND
 }

@@ -106,12 +106,12 @@ fn measure(file: &Path, repetitions: u32) -> Result<[f64; 2], AnyError> {
             [judge::Detail::Findings, judge::Detail::Explanations].into_iter().zip(&mut all)
         {
             let judging = Judging { detail, ..Judging::default() };
-            let (begun, mut used, mut times) = (ticked_seconds("self", false), 0.0, 0);
+            let (begun, mut used, mut times) = (ticked_seconds("self"), 0.0, 0);
             while used < SECONDS_MIN && times < 10_000 {
                 if judge::check_history(file, &judging)?.failure().is_none() {
                     return Err(format!("{} has no failure to explain", file.display()).into());
                 }
-                (used, times) = (ticked_seconds("self", false) - begun, times + 1);
+                (used, times) = (ticked_seconds("self") - begun, times + 1);
             }
             seconds.push(used / f64::from(times));
         }

@@ -114,9 +114,9 @@ enum Command {
         #[arg(long)]
         program: Option<PathBuf>,
         /// Operations, or steps of transactions, in the smaller histories
-        #[arg(long, default_value_t = 20_000)]
+        #[arg(long, default_value_t = 10_000)]
         operations: u64,
-        /// The shapes [default: all]
+        /// The shapes beside the plain one [default: all]
         #[arg(long, value_enum, value_delimiter = ',')]
         shapes: Vec<shapes::Shape>,
         /// Write a history of the first shape instead, to standard output

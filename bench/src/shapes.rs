@@ -45,6 +45,26 @@ pub enum Shape {
     LongTransactions,
     /// A queue whose transactions put a new key, or scan and delete the first one
     TransactionalQueue,
+    /// The same without timestamps
+    UntimedQueue,
+    /// The same with timestamps, and a tenth of the outcomes unknown
+    UnknownTransactions,
+}
+
+impl Shape {
+    fn has_transactions(self) -> bool {
+        matches!(
+            self,
+            Self::LongTransactions
+                | Self::TransactionalQueue
+                | Self::UntimedQueue
+                | Self::UnknownTransactions
+        )
+    }
+
+    fn has_unknown_outcomes(self) -> bool {
+        matches!(self, Self::UnknownOutcomes | Self::UnknownTransactions)
+    }
 }
 
 /// Whether the map loses keys.
@@ -59,7 +79,11 @@ pub enum Validity {
 /// Writes a history of so many operations, or steps of transactions.
 pub fn write(file: &Path, shape: Shape, validity: Validity, size: u64) -> Result<(), AnyError> {
     let count = if shape == Shape::LongTransactions { size / TRANSACTION_STEPS } else { size };
-    let mut store = Store { random: ChaCha8Rng::seed_from_u64(SEED), keys: BTreeMap::new() };
+    let mut store = Store {
+        random: ChaCha8Rng::seed_from_u64(SEED),
+        keys: BTreeMap::new(),
+        has_timestamps: shape != Shape::UntimedQueue,
+    };
     let mut writer = crate::writer(file, SEED)?;
     let mut index = 0;
     let mut record = |client, what| {
@@ -72,11 +96,7 @@ pub fn write(file: &Path, shape: Shape, validity: Validity, size: u64) -> Result
     let mut clients: Vec<u64> = (0..OPEN_MAX as u64).collect();
     let mut open = VecDeque::new();
     // Transactions that overlap would conflict.
-    let open_max = if matches!(shape, Shape::LongTransactions | Shape::TransactionalQueue) {
-        1
-    } else {
-        OPEN_MAX
-    };
+    let open_max = if shape.has_transactions() { 1 } else { OPEN_MAX };
     let mut losses_left = if validity == Validity::Invalid { 3 } else { 0 };
     for number in 0..count {
         let operation = store.next_operation(shape, validity, number, count);
@@ -87,7 +107,7 @@ pub fn write(file: &Path, shape: Shape, validity: Validity, size: u64) -> Result
         }
         let client = &mut clients[number as usize % OPEN_MAX];
         record(*client, What::Invoke(operation.clone()))?;
-        let is_unknown = shape == Shape::UnknownOutcomes && store.random.random_ratio(1, 10);
+        let is_unknown = shape.has_unknown_outcomes() && store.random.random_ratio(1, 10);
         let answer =
             (!is_unknown || store.random.random()).then(|| store.apply(&operation, number));
         let outcome = answer.filter(|_| !is_unknown).map_or(Outcome::Info, Outcome::Ok);
@@ -109,6 +129,7 @@ pub fn write(file: &Path, shape: Shape, validity: Validity, size: u64) -> Result
 struct Store {
     random: ChaCha8Rng,
     keys: BTreeMap<Key, Value>,
+    has_timestamps: bool,
 }
 
 fn key(number: u64) -> Key {
@@ -173,7 +194,7 @@ impl Store {
                 let steps = (0..TRANSACTION_STEPS).map(step).collect();
                 Operation::Transaction(Box::new(Transaction { steps, ..Transaction::default() }))
             }
-            (Shape::TransactionalQueue, _) => {
+            (Shape::TransactionalQueue | Shape::UntimedQueue | Shape::UnknownTransactions, _) => {
                 let steps = match self.keys.keys().next() {
                     Some(first) if self.keys.len() > 2 => {
                         let scan = Scan { limit: 1, ..Scan::default() };
@@ -223,8 +244,8 @@ impl Store {
             }
         }
         Answer::Committed(Box::new(Committed {
-            start_ts: Some(2 * number + 1),
-            commit_ts: Some(2 * number + 2),
+            start_ts: self.has_timestamps.then_some(2 * number + 1),
+            commit_ts: self.has_timestamps.then_some(2 * number + 2),
             for_update_ts: None,
             seen,
         }))

@@ -71,6 +71,7 @@ pub(super) struct Accesses {
     /// For each key its kind.
     pub(super) kinds: Vec<Kind>,
     pub(super) anomalies: Vec<Anomaly>,
+    pub(super) lowering: Lowering,
 }
 
 /// The content of a key.
@@ -94,7 +95,7 @@ enum Own {
 }
 
 impl Accesses {
-    pub(super) fn of(recorded: &Recorded) -> Self {
+    pub(super) fn of(recorded: &Recorded, real_time: bool) -> Self {
         let keys = recorded.key_count as usize;
         let mut accesses = Self {
             wrote: vec![Wrote::Nobody; recorded.value_count as usize + 1],
@@ -102,14 +103,15 @@ impl Accesses {
             kinds: vec![Kind::default(); keys],
             ..Self::default()
         };
-        let (lowering, mut by_key) = (Lowering::of(recorded), Vec::new());
+        let lowering = Lowering::of(recorded, real_time);
+        let mut by_key = Vec::new();
         for (number, txn) in (0..).zip(&recorded.all) {
             let acts = recorded.acts(number as usize);
             if txn.fate == Fate::Failed {
                 accesses.failed(number, acts);
             } else if txn.fate != Fate::Later {
                 accesses.check_scans(recorded, number);
-                lowering.lower(number as usize, &mut by_key);
+                lowering.lower(recorded, number as usize, &mut by_key);
                 by_key.sort_by_key(|(key, _)| *key);
                 for of_key in by_key.chunk_by(|a, b| a.0 == b.0) {
                     let acts = of_key.iter().map(|(_, access)| *access);
@@ -118,7 +120,7 @@ impl Accesses {
             }
             accesses.write_ends.push(accesses.writes.len() as u32);
         }
-        accesses
+        Self { lowering, ..accesses }
     }
 
     /// The write of a key by a transaction.

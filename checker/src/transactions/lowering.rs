@@ -78,8 +78,8 @@ pub(super) fn malformed(scan: &Scan, pairs: &[(Key, Value)]) -> Option<(usize, &
 }
 
 /// Lowers the transactions of one history.
-pub(super) struct Lowering<'a> {
-    recorded: &'a Recorded,
+#[derive(Debug, Default)]
+pub(super) struct Lowering {
     /// All keys in the order of their bytes; none if there are no scans.
     keys: Vec<u32>,
     /// The place of each key in that order.
@@ -89,8 +89,9 @@ pub(super) struct Lowering<'a> {
     selected: Option<Vec<Vec<u32>>>,
 }
 
-impl<'a> Lowering<'a> {
-    pub(super) fn of(recorded: &'a Recorded) -> Self {
+impl Lowering {
+    /// `real_time` is true if every order must respect it.
+    pub(super) fn of(recorded: &Recorded, real_time: bool) -> Self {
         let count = if recorded.scans.is_empty() { 0 } else { recorded.key_count };
         let mut keys: Vec<u32> = (0..count).collect();
         keys.sort_unstable_by_key(|key| recorded.key_bytes(*key));
@@ -98,8 +99,9 @@ impl<'a> Lowering<'a> {
         for (place, key) in (0..).zip(&keys) {
             places[*key as usize] = place;
         }
-        let mut lowering = Self { recorded, keys, places, covered: Vec::new(), selected: None };
-        lowering.covered = recorded.scans.iter().map(|scan| lowering.covered_by(scan)).collect();
+        let mut lowering = Self { keys, places, covered: Vec::new(), selected: None };
+        lowering.covered =
+            recorded.scans.iter().map(|scan| lowering.covered_by(recorded, scan)).collect();
         let pairs: usize = recorded.scans.iter().map(|scan| scan.pairs.len()).sum();
         let covered_max = match recorded.range_detail {
             RangeDetail::Decisive => 0,
@@ -107,17 +109,18 @@ impl<'a> Lowering<'a> {
             RangeDetail::Full => usize::MAX,
         };
         if lowering.covered.iter().map(Range::len).sum::<usize>() > covered_max {
-            lowering.selected = gaps::decisive(recorded, &lowering.places, &lowering.covered);
+            lowering.selected =
+                gaps::decisive(recorded, &lowering.places, &lowering.covered, real_time);
         }
         lowering
     }
 
     /// Replaces `accesses` with those of a transaction, each with its key.
-    pub(super) fn lower(&self, txn: usize, accesses: &mut Vec<(u32, Access)>) {
+    pub(super) fn lower(&self, recorded: &Recorded, txn: usize, accesses: &mut Vec<(u32, Access)>) {
         accesses.clear();
-        let acts = self.recorded.acts(txn);
+        let acts = recorded.acts(txn);
         // The conditions of a transaction of unknown outcome are as unknown as its reads.
-        let is_unknown = self.recorded.all[txn].fate == Fate::Unknown;
+        let is_unknown = recorded.all[txn].fate == Fate::Unknown;
         let absent = if is_unknown { Saw::Unsaid } else { Saw::Value(ABSENT) };
         let read = |saw, locked, via| Access::Read { saw, locked, via };
         let asserted = acts.iter().filter(|act| act.what == What::AssertAbsent);
@@ -135,7 +138,7 @@ impl<'a> Lowering<'a> {
                 What::Lock => push(Access::Lock),
                 What::AssertAbsent => {}
                 What::Scan(scan) => {
-                    let reads = self.reads(scan).into_iter();
+                    let reads = self.reads(recorded, scan).into_iter();
                     let reads =
                         reads.map(|(key, it)| (key, read(Saw::Value(it), false, Via::Scan)));
                     accesses.extend(reads);
@@ -145,8 +148,8 @@ impl<'a> Lowering<'a> {
     }
 
     /// The values that a scan saw, with their keys, in its order; nothing if it is malformed.
-    pub(super) fn reads(&self, number: u32) -> Vec<(u32, ValueId)> {
-        let scan = &self.recorded.scans[number as usize];
+    pub(super) fn reads(&self, recorded: &Recorded, number: u32) -> Vec<(u32, ValueId)> {
+        let scan = &recorded.scans[number as usize];
         if scan.malformed.is_some() {
             return Vec::new();
         }
@@ -168,13 +171,12 @@ impl<'a> Lowering<'a> {
     }
 
     /// The places of the keys that a scan covered; none if it is malformed.
-    fn covered_by(&self, scan: &Scanned) -> Range<usize> {
+    fn covered_by(&self, recorded: &Recorded, scan: &Scanned) -> Range<usize> {
         if scan.malformed.is_some() {
             return 0..0;
         }
         let Scan { start, end, limit, reverse } = &scan.request;
-        let below =
-            |bound: &[u8]| self.keys.partition_point(|it| self.recorded.key_bytes(*it) < bound);
+        let below = |bound: &[u8]| self.keys.partition_point(|it| recorded.key_bytes(*it) < bound);
         let first = below(start);
         let end = if end.is_empty() { self.keys.len() } else { below(end).max(first) };
         // A scan that reached its limit says nothing of the keys behind its last pair.

@@ -306,7 +306,7 @@ fn find(recorded: &Recorded, options: &Options, effort: &Effort) -> Found {
     }
     let has_mixed_keys = found.versions.accesses.kinds.contains(&accesses::Kind::Mixed);
     if found.versions.unjudged > 0 && !has_mixed_keys && sources::is_plain(recorded) {
-        match serial::first_difference(recorded) {
+        match serial::first_difference(recorded, &found.versions.accesses.lowering) {
             None => (found.undecided, found.has_guesses) = (None, true),
             Some((txn, key)) if options.real_time && serial::is_only_order(recorded) => {
                 found.anomalies.push(Anomaly::new(AnomalyKind::NoOrder, key, [txn]));

@@ -455,7 +455,9 @@ pub(super) fn certain_of(
     mut next: Vec<Version>,
     real_time: bool,
 ) -> Vec<Version> {
-    let reads = &versions.accesses.reads;
+    let reads = versions.accesses.reads.iter().zip(&versions.seen);
+    let read_from: BTreeSet<(u32, u32)> =
+        reads.filter_map(|(read, seen)| Some((read.txn, versions.writer(*seen)?))).collect();
     let initial = (0..recorded.key_count).map(|key| versions.last(versions.first(key)));
     let initial: Vec<(Version, Version)> = initial.map(|it| (it, next[it as usize])).collect();
     for (version, after) in (0..).zip(&mut next) {
@@ -464,12 +466,7 @@ pub(super) fn certain_of(
         }
         let is_later = |(earlier, later): (u32, u32)| {
             let [first, second] = [earlier, later].map(|txn| &recorded.all[txn as usize]);
-            real_time && first.finish < second.invoke || {
-                let own = reads.partition_point(|read| read.txn < later);
-                let own = reads[own..].iter().zip(&versions.seen[own..]);
-                own.take_while(|(read, _)| read.txn == later)
-                    .any(|(_, seen)| versions.writer(*seen) == Some(earlier))
-            }
+            real_time && first.finish < second.invoke || read_from.contains(&(later, earlier))
         };
         if !versions.writer(version).zip(versions.writer(*after)).is_some_and(is_later) {
             *after = NONE;

@@ -23,7 +23,7 @@ use crate::call::{ABSENT, ValueId};
 
 use super::absence::Deletes;
 use super::accesses::Wrote;
-use super::lowering::{Access, Lowering};
+use super::lowering::Access;
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What, When};
 use super::versions::Versions;
 
@@ -111,7 +111,7 @@ impl Part {
         key: u32,
     ) -> Self {
         let mut accesses = Vec::new();
-        Lowering::of(recorded).lower(txn as usize, &mut accesses);
+        versions.accesses.lowering.lower(recorded, txn as usize, &mut accesses);
         let writers = accesses.iter().filter_map(|(of, access)| match access {
             Access::Read { saw: Saw::Value(value), .. } if *of == key => {
                 versions.accesses.writer(*value)
@@ -363,7 +363,6 @@ struct Taking<'a> {
     explained: BTreeSet<(u32, u32)>,
     /// The keys of which a delete is left out.
     lacking: BTreeSet<u32>,
-    lowering: Lowering<'a>,
 }
 
 impl<'a> Taking<'a> {
@@ -386,7 +385,7 @@ impl<'a> Taking<'a> {
                 lacking.extend(deleted.filter(|key| !takes(txn, *key)));
             }
         }
-        Self { recorded, versions, takes, explained, lacking, lowering: Lowering::of(recorded) }
+        Self { recorded, versions, takes, explained, lacking }
     }
 
     fn part(&self, txns: &BTreeSet<u32>) -> Part {
@@ -417,7 +416,7 @@ impl<'a> Taking<'a> {
                 Some(Seen::Pairs(scan.pairs.iter().map(pair).collect())),
             )];
         }
-        let reads = self.lowering.reads(number).into_iter();
+        let reads = self.versions.accesses.lowering.reads(self.recorded, number).into_iter();
         let reads =
             reads.filter(|(key, value)| (self.takes)(txn, *key) && self.keeps(txn, *key, *value));
         let narrow = |read: (u32, ValueId)| {

@@ -108,7 +108,7 @@ fn none_of_some(
     verdict: &TransactionsVerdict,
     options: &Options,
 ) -> Option<TransactionsProof> {
-    let versions = Versions::of(recorded);
+    let versions = Versions::of(recorded, options.real_time);
     if versions.accesses.wrote.contains(&Wrote::Many) {
         return None;
     }
@@ -140,7 +140,7 @@ fn none_of_some(
 /// A read that differs from the access to its key before it, although no transaction of the whole
 /// history can have written its value in between.
 fn unexplained_read(recorded: &Recorded, options: &Options) -> Option<TransactionsProof> {
-    let versions = Versions::of(recorded);
+    let versions = Versions::of(recorded, options.real_time);
     let violations = timestamps::place(recorded, &versions, options.real_time)?.err()?;
     // Otherwise the order of a key's accesses may be open.
     let is_read = |clock| matches!(clock, Some(Clock::Read | Clock::Changed));

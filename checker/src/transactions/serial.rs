@@ -10,14 +10,14 @@ use super::recorded::{Fate, Recorded, Saw};
 use crate::call::{ABSENT, ValueId};
 
 /// The first transaction whose read of a key differs from the serial run, and that key.
-pub(super) fn first_difference(recorded: &Recorded) -> Option<(u32, u32)> {
+pub(super) fn first_difference(recorded: &Recorded, lowering: &Lowering) -> Option<(u32, u32)> {
     let mut order: Vec<usize> = (0..recorded.all.len()).collect();
     order.retain(|txn| recorded.all[*txn].fate == Fate::Committed);
     order.sort_by_key(|txn| (recorded.all[*txn].invoke, recorded.all[*txn].event));
     let mut state: Vec<Vec<ValueId>> = vec![Vec::new(); recorded.key_count as usize];
-    let (lowering, mut accesses) = (Lowering::of(recorded), Vec::new());
+    let mut accesses = Vec::new();
     for txn in order {
-        lowering.lower(txn, &mut accesses);
+        lowering.lower(recorded, txn, &mut accesses);
         for (key, access) in &accesses {
             let held = &mut state[*key as usize];
             let is_right = match *access {

@@ -184,7 +184,7 @@ impl Recorded {
     /// The order of what is held, if it is right beyond doubt: in real time, which implies the
     /// order of each session.
     fn right(&self) -> Option<(Versions, Right)> {
-        let versions = Versions::of(self);
+        let versions = Versions::of(self, true);
         let accesses = &versions.accesses;
         let is_twice = |value: &u32| accesses.wrote[*value as usize] == Wrote::Many;
         // The reads that would be without meaning may be forgotten.

@@ -47,7 +47,7 @@ pub(super) fn versions(
     options: &Options,
     effort: &Effort,
 ) -> (Versions, Choice) {
-    let plain = Versions::of(recorded);
+    let plain = Versions::of(recorded, options.real_time);
     if plain.unsure == 0 || !plain.anomalies.is_empty() || !is_plain(recorded) {
         return (plain, Choice::None);
     }
@@ -59,7 +59,7 @@ pub(super) fn versions(
         sources[it.read] = it.versions[0];
     }
     let with_sources = |sources: &[Version]| {
-        let mut versions = Versions::with_sources(recorded, sources);
+        let mut versions = Versions::with_sources(recorded, options.real_time, sources);
         versions.possible = possible(&plain, &all);
         versions
     };
@@ -75,7 +75,7 @@ pub(super) fn versions(
             sources[it.read] = it.versions[*at];
         }
         effort.lend(|left| left.set(left.get().saturating_sub(Effort::EDGES * steps as u64)));
-        let tried = Versions::with_sources(recorded, &sources);
+        let tried = Versions::with_sources(recorded, options.real_time, &sources);
         if tried.anomalies.is_empty() {
             match super::search(recorded, &tried, Demands::of(options), options, effort) {
                 Order::Found(_) => return (tried, Choice::Made),

@@ -52,13 +52,13 @@ pub(super) struct Versions {
 }
 
 impl Versions {
-    pub(super) fn of(recorded: &Recorded) -> Self {
-        Self::with_sources(recorded, &[])
+    pub(super) fn of(recorded: &Recorded, real_time: bool) -> Self {
+        Self::with_sources(recorded, real_time, &[])
     }
 
     /// The versions if each read saw the version at its index in `sources`, where that has one.
-    pub(super) fn with_sources(recorded: &Recorded, sources: &[Version]) -> Self {
-        let mut accesses = Accesses::of(recorded);
+    pub(super) fn with_sources(recorded: &Recorded, real_time: bool, sources: &[Version]) -> Self {
+        let mut accesses = Accesses::of(recorded, real_time);
         let anomalies = std::mem::take(&mut accesses.anomalies);
         let versions = accesses.writes.len() + recorded.key_count as usize;
         let committed = |txn: &Txn| matches!(txn.fate, Fate::Committed | Fate::Settled);

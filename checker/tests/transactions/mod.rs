@@ -3,6 +3,7 @@
 
 #![allow(clippy::disallowed_methods)] // Tests may look at the environment; the checker may not.
 
+mod gaps;
 mod made;
 mod oracle;
 mod ranges;

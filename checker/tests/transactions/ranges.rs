@@ -162,7 +162,7 @@ fn proved(events: &[Event]) -> (checker::TransactionsVerdict, Option<Proved>) {
     proved_with(RangeDetail::Bounded, events)
 }
 
-fn proved_with(
+pub(super) fn proved_with(
     detail: RangeDetail,
     events: &[Event],
 ) -> (checker::TransactionsVerdict, Option<Proved>) {
@@ -191,7 +191,7 @@ fn long_histories_of_a_correct_store_are_proved_valid() {
 }
 
 /// Removes a random pair from a scan, which may or may not make the history invalid.
-fn drop_a_pair(events: &mut [Event], random: &mut ChaCha8Rng) {
+pub(super) fn drop_a_pair(events: &mut [Event], random: &mut ChaCha8Rng) {
     let answers = events.iter_mut().filter_map(|event| match &mut event.what {
         What::Complete(_, Outcome::Ok(Answer::Committed(answer))) => Some(&mut answer.seen),
         _ => None,

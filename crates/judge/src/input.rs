@@ -25,6 +25,8 @@ pub struct Judging {
     pub model: Model,
     /// The part of the keys that is checked.
     pub shard: Shard,
+    /// The only key that is checked, if there is one.
+    pub only_key: Option<Key>,
     /// The user's options for reading the file; without them the file itself decides.
     pub reading: ReadOptions,
     /// The meaning of an imported file.

@@ -24,5 +24,5 @@ mod verdict_file;
 pub use error::JudgeError;
 pub use findings::RunVerdict;
 pub use input::{Detail, Judging, unreadable};
-pub use pipeline::{check_history, check_recorded, prove};
+pub use pipeline::{check_history, check_history_with, check_recorded, prove};
 pub use verdict::{KeysListed, OPERATIONS, Verdict, failure_names};

@@ -51,6 +51,10 @@ impl Fresh {
     /// Gives the file its name, and replaces any other file of that name.
     pub fn keep(self, path: &Path) -> io::Result<()> {
         self.0.as_file().sync_all()?;
+        self.rename(path)
+    }
+
+    fn rename(self, path: &Path) -> io::Result<()> {
         self.0.persist(path).map(|_| ()).map_err(|error| error.error)
     }
 }
@@ -91,6 +95,16 @@ pub fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
 /// Writes a file of a run directory atomically.
 pub fn write_whole(path: &Path, contents: &[u8]) -> Result<(), RunDirectoryError> {
     write(path, contents).map_err(|error| RunDirectoryError::Write(path.into(), error))
+}
+
+/// Like [`write_whole`], but does not wait for the disk. That is for outputs of many files, which a
+/// user can write again after a power failure.
+pub fn write_unsynced(path: &Path, contents: &[u8]) -> Result<(), RunDirectoryError> {
+    let written = Fresh::next_to(path).and_then(|mut fresh| {
+        fresh.write_all(contents)?;
+        fresh.rename(path)
+    });
+    written.map_err(|error| RunDirectoryError::Write(path.into(), error))
 }
 
 /// Reads JSON that is too large to be held as text; `bytes_max` bounds it all the same.

@@ -141,6 +141,9 @@ pub fn is_dangerous(character: char) -> bool {
 
 /// GitHub's runner obeys a line that begins with `::` after any blanks, or that has `##[` anywhere.
 fn without_commands(text: &str) -> String {
+    if !text.contains("::") && !text.contains("##[") {
+        return text.to_owned();
+    }
     let defused = |line: &str| {
         let is_command = line.trim_start().starts_with("::");
         if is_command { line.replacen(':', "\\u{3a}", 1) } else { line.to_owned() }

@@ -180,7 +180,7 @@ fn of_transactions(all: Transactions, proof: &TransactionsProof) -> Result<Kind,
         TransactionsProof::NoOrder(some) | TransactionsProof::NotInTimestampOrder(some) => {
             some.contains(&event)
         }
-        TransactionsProof::UnexplainedRead(_) => true,
+        TransactionsProof::UnexplainedRead(reader) => *reader == event,
         TransactionsProof::Order(_)
         | TransactionsProof::OrderWithoutRealTime(_)
         | TransactionsProof::Unproved(_) => false,

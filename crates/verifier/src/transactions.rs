@@ -14,6 +14,7 @@
 
 mod keys;
 mod steps;
+mod unexplained;
 
 use histories::{Committed, Key, Mode, Seen, Step, Transaction, Value};
 use serde::Deserialize;
@@ -229,6 +230,7 @@ impl Transactions {
         }
         let known = (0..all.len()).filter(|at| all[*at].returned.is_some());
         let known: u64 = known.map(|at| 1 << at).sum();
+        let conflicts: Vec<u64> = all.iter().map(|txn| txn.conflicts(&all)).collect();
         let mut seen = HashSet::new();
         let mut open = vec![(0_u64, 0_u64, State::new())];
         while let Some((begun, done, state)) = open.pop() {
@@ -267,12 +269,7 @@ impl Transactions {
                     continue;
                 }
                 // Others that have begun, and need a key that this one writes, cannot commit now.
-                let fails = |other: &usize| {
-                    *other != at
-                        && is_in(begun & !done, *other)
-                        && all[*other].exclusive().any(|key| txn.writes().any(|it| it == key))
-                };
-                let failing: u64 = (0..all.len()).filter(fails).map(|other| 1 << other).sum();
+                let failing = conflicts[at] & begun & !done & !(1 << at);
                 if failing & known == 0 {
                     let mut state = state.clone();
                     txn.write(&mut state);
@@ -317,6 +314,13 @@ impl Txn {
         let held = self.steps.iter().filter(|(step, _)| !matches!(step, Step::Read(_)));
         let is_pessimistic = self.mode == Mode::Pessimistic;
         held.filter(move |_| !is_pessimistic).map(|(step, _)| step.key())
+    }
+
+    /// A bit for each of these transactions that needs a key which this one writes.
+    fn conflicts(&self, all: &[&Self]) -> u64 {
+        let written: HashSet<&Key> = self.writes().collect();
+        let needs_one = |at: &usize| all[*at].exclusive().any(|key| written.contains(key));
+        (0..all.len()).filter(needs_one).map(|at| 1 << at).sum()
     }
 
     /// Returns true if the reads at its start, or those at its commit, saw this state with its own

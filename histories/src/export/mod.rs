@@ -152,13 +152,16 @@ impl Splitter {
     }
 
     /// Returns the calls on each key. An `abridged` key gets only the ranges that its events invoked.
+    /// If there is such a key, one on which nothing can have taken effect gets none.
     pub fn finish_abridged(mut self, abridged: &BTreeMap<Key, Vec<u64>>) -> Keys {
         self.close();
         let by_event: HashMap<u64, &Covered, FxBuildHasher> =
             self.covered.iter().map(|range| (range.when.event, range)).collect();
         let mut whole = Vec::new();
         for (key, calls) in &mut self.keys.calls {
+            let is_untouched = || calls.iter().all(|call| call.fate == CallOutcome::Fail);
             match abridged.get(key) {
+                None if !abridged.is_empty() && is_untouched() => {}
                 Some(events) => {
                     let ranges = events.iter().filter_map(|event| by_event.get(event));
                     calls.extend(ranges.filter_map(|range| range.call_on(key)));

@@ -11,6 +11,14 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Text(pub Vec<u8>);
 
+impl Text {
+    pub(super) fn from_hex<E: de::Error>(digits: &str) -> Result<Self, E> {
+        hex::decode(digits)
+            .map(Self)
+            .map_err(|_| E::custom(format!("\"{digits}\" is not a sequence of hex digit pairs")))
+    }
+}
+
 impl fmt::Display for Text {
     /// The text itself, or `hex:` and the digits.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -58,8 +66,6 @@ impl<'de> Visitor<'de> for TextVisitor {
         if name != "hex" || map.next_key::<String>()?.is_some() {
             return Err(de::Error::custom("expected {\"hex\":\"…\"} and nothing else in it"));
         }
-        hex::decode(&digits).map(Text).map_err(|_| {
-            de::Error::custom(format!("\"{digits}\" is not a sequence of hex digit pairs"))
-        })
+        Text::from_hex(&digits)
     }
 }

@@ -3,7 +3,11 @@
 //! In: a transaction and its answer, or the raw JSON of them. Out: the other one. An answer repeats
 //! the steps, and is refused if they are others than those asked for.
 
-use serde::{Deserialize, Serialize};
+use std::fmt;
+
+use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
+use serde::de::{self, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::error::MalformedReason;
 use crate::jsonl::text::Text;
@@ -25,7 +29,7 @@ pub(super) struct TransactionValue {
     for_update_ts: Option<u64>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize)]
 #[serde(untagged)]
 enum Content {
     Value(Text),
@@ -34,15 +38,59 @@ enum Content {
 }
 
 /// A scan without its lower bound, which is the step's key.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize)]
 struct ScanContent {
     end: Text,
-    #[serde(default)]
     limit: u32,
-    #[serde(default)]
     reverse: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pairs: Option<Vec<(Text, Text)>>,
+}
+
+/// An object in a step: a value in hex, or a scan.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct ContentObject {
+    hex: Option<String>,
+    end: Option<Text>,
+    limit: u32,
+    reverse: bool,
+    pairs: Option<Vec<(Text, Text)>>,
+}
+
+/// A derived reader would copy each content, and build an error for each variant that it tries.
+impl<'de> Deserialize<'de> for Content {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(ContentVisitor)
+    }
+}
+
+struct ContentVisitor;
+
+impl<'de> Visitor<'de> for ContentVisitor {
+    type Value = Content;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a string, {\"hex\":\"…\"}, a list of them, or a scan")
+    }
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Content, E> {
+        Ok(Content::Value(Text(text.into())))
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Content, A::Error> {
+        Deserialize::deserialize(SeqAccessDeserializer::new(list)).map(Content::List)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, object: A) -> Result<Content, A::Error> {
+        let ContentObject { hex, end, limit, reverse, pairs } =
+            Deserialize::deserialize(MapAccessDeserializer::new(object))?;
+        match (end, hex) {
+            (Some(end), _) => Ok(Content::Scan(ScanContent { end, limit, reverse, pairs })),
+            (None, Some(digits)) => Text::from_hex(&digits).map(Content::Value),
+            (None, None) => Err(de::Error::missing_field("end")),
+        }
+    }
 }
 
 impl TransactionValue {

@@ -5,7 +5,7 @@
 //! otherwise a file for each key. Operations that EDN cannot express are refused, or counted on
 //! stderr (`histories::export` lists them). Judges nothing.
 
-use super::{check, named_run};
+use super::named_run;
 use crate::{
     cli::ExportArgs,
     failure::{Exit, Failure},
@@ -154,7 +154,10 @@ fn read(path: &Path, args: &ExportArgs) -> Result<(Keys, Option<String>), Failur
     let open = if named { histories::source::stream } else { histories::source::stream_found };
     let source =
         open(path, args.reading.options()).map_err(refused)?.assuming(args.reading.conventions());
+    // The checker selects the ranges of each key, unless it rejects the history.
+    let mut collector = args.key.is_none().then(Collector::new);
     let visited = source.visit(|event| {
+        collector.take_if(|collector| collector.observe(event).is_err());
         splitter.observe(event);
         transactions.observe(event);
         Ok::<(), ReadError>(())
@@ -180,26 +183,18 @@ fn read(path: &Path, args: &ExportArgs) -> Result<(Keys, Option<String>), Failur
             transactions.weakened
         ));
     }
-    let keys = match &args.key {
-        Some(key) => splitter.finish_key(&key.as_bytes().to_vec()),
-        None if splitter.has_many_ranges() => splitter.finish_abridged(&abridged_keys(path, args)),
-        None => splitter.finish(),
+    let keys = match (&args.key, collector) {
+        (Some(key), _) => splitter.finish_key(&key.as_bytes().to_vec()),
+        (None, Some(collector)) if splitter.has_many_ranges() => {
+            splitter.finish_abridged(&abridged_keys(collector, args))
+        }
+        (None, _) => splitter.finish(),
     };
     Ok((keys, transactions.finish()))
 }
 
-/// Selects the operations that decide each key that many ranges cover. A pipe is exported in full.
-fn abridged_keys(path: &Path, args: &ExportArgs) -> BTreeMap<Key, Vec<u64>> {
-    let Some(source) = check::reopen(path, args.reading) else { return BTreeMap::new() };
-    let mut collector = Collector::new();
-    let mut is_accepted = true;
-    let visited = source.visit(|event| {
-        is_accepted = is_accepted && collector.observe(event).is_ok();
-        Ok::<(), ReadError>(())
-    });
-    if visited.is_err() || !is_accepted {
-        return BTreeMap::new();
-    }
+/// Selects the operations that decide each key that many ranges cover.
+fn abridged_keys(collector: Collector, args: &ExportArgs) -> BTreeMap<Key, Vec<u64>> {
     let abridged = collector.finish().abridged_keys();
     if !abridged.is_empty() && args.out.is_some() {
         text::note(format_args!(
@@ -250,7 +245,7 @@ fn all(keys: &Keys, folder: &Path, inputs: &[PathBuf]) -> Result<(), Failure> {
     }
     create_folder(folder)?;
     for (file, key, calls) in &files {
-        run_directory::write_whole(file, edn::text(&shown(key), calls).as_bytes())?;
+        run_directory::plain_file::write_unsynced(file, edn::text(&shown(key), calls).as_bytes())?;
     }
     let written = counted(files.len(), "key");
     text::result(format_args!("wrote {written} to {}", folder.display()));

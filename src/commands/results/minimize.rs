@@ -12,10 +12,14 @@ use crate::{
     failure::{Exit, Failure},
 };
 use campaigns::next::Next;
-use checker::Counterexample;
+use checker::{Counterexample, Validity};
 use judge::{Verdict, evidence::counterexamples};
 use run_directory::RunDirectory;
 use text::{complain, words::counted};
+
+/// The number of counterexamples among which `--key` is looked up first. Each may cost a pass over
+/// the history.
+const CANDIDATES_MAX: u32 = 50;
 
 /// Minimizes a history. Ends like `check`: with the code for invalid if a counterexample was found.
 pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
@@ -25,12 +29,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
             args.output.display()
         )));
     }
-    let mut judging = args.reading.judging(&args.history);
-    if args.key.is_some() {
-        judging.options.counterexamples_max = u32::MAX;
-    }
-    let history = named_run::history(&args.history)?;
-    let judgement = judge::check_history(&history, &judging)?;
+    let judgement = judge(args)?;
     let all = counterexamples::of(&judgement.checked);
     let example = report::html::example(&judgement);
     let chosen = all.iter().find(|(of, found)| match &args.key {
@@ -78,6 +77,24 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
         }
     }
     Ok(Exit::Invalid)
+}
+
+/// Checks the history. If `--key` is invalid, the verdict has its counterexample.
+fn judge(args: &MinimizeArgs) -> Result<Verdict, Failure> {
+    let history = named_run::history(&args.history)?;
+    let mut judging = args.reading.judging(&args.history);
+    let Some(name) = &args.key else { return Ok(judge::check_history(&history, &judging)?) };
+    judging.options.counterexamples_max =
+        if check::can_reread(&args.history) { CANDIDATES_MAX } else { u32::MAX };
+    let verdict = judge::check_history(&history, &judging)?;
+    let mut invalid = verdict.checked.keys.iter().filter(|key| key.validity == Validity::Invalid);
+    match invalid.find(|key| key.key.to_string() == *name) {
+        Some(key) if key.counterexample.is_none() => {
+            judging.only_key = Some(key.key.0.clone());
+            Ok(judge::check_history(&history, &judging)?)
+        }
+        _ => Ok(verdict),
+    }
 }
 
 /// Prints the explanation whose example a counterexample is, or else the counterexample itself.

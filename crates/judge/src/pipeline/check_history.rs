@@ -43,6 +43,15 @@ use std::{collections::BTreeSet, path::Path};
 
 /// Checks the history in a file, on rayon's current pool.
 pub fn check_history(path: &Path, judging: &Judging) -> Result<Verdict, JudgeError> {
+    check_history_with(path, judging, &mut |_, _| {})
+}
+
+/// Like [`check_history`], and shows each event to a listener once, which saves the caller a reading.
+pub fn check_history_with(
+    path: &Path,
+    judging: &Judging,
+    listener: &mut (dyn FnMut(EventRef<'_>, &[Attempt]) + Send),
+) -> Result<Verdict, JudgeError> {
     let input = Input { path, judging };
     let mut source = input.open()?;
     judging.position.get_or_init(|| source.position.clone());
@@ -55,7 +64,10 @@ pub fn check_history(path: &Path, judging: &Judging) -> Result<Verdict, JudgeErr
     let mut listeners = Listeners::new(input, &header, source.lacks_times());
     let visited = source.visit_both(
         |event, attempts| listeners.observe(event, attempts),
-        |event, _| collector.observe(event).map_err(Rejection::Event),
+        |event, attempts| {
+            listener(event, attempts);
+            collector.observe(event).map_err(Rejection::Event)
+        },
     );
     let (positions, assumed) = visited.map_err(|rejection| input.rejected(&rejection))?;
     let Listeners { mut finders, checks, context, mut gathered, .. } = listeners;

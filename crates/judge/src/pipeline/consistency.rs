@@ -42,6 +42,7 @@ pub(super) fn collector(input: Input<'_>, source: &mut Source) -> Collector {
     let may_forget = input.can_reread() && judging.options.engine == Engine::Auto;
     let collector = match judging.initial.as_ref().and_then(|text| source.initial(text)) {
         Some(initial) => Collector::with_initial(initial),
+        None if judging.only_key.is_some() => Collector::of_keys(judging.only_key.clone()),
         None if may_forget => Collector::settling(Collector::HELD_CALLS),
         None => Collector::new(),
     };

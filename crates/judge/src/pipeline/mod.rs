@@ -10,6 +10,6 @@ mod finders;
 pub mod prefix;
 pub mod recorded;
 
-pub use check_history::check_history;
+pub use check_history::{check_history, check_history_with};
 pub use consistency::prove;
 pub use recorded::check_recorded;

@@ -9,7 +9,7 @@ use histories::{Key, Mode, Seen, Step, Value};
 use super::{Transactions, Txn};
 
 /// A timestamp, and the order within it: a locking read, a commit, a start.
-type Moment = (u64, u8);
+pub(super) type Moment = (u64, u8);
 /// Twice the number of a version, less one for its write; and the event of the transaction.
 type Access = (u64, u64);
 
@@ -91,57 +91,6 @@ impl Transactions {
         }
         Ok(())
     }
-
-    /// Checks that a transaction read a value that its key cannot have had at that timestamp.
-    pub(crate) fn has_unexplained_read(&self, event: u64) -> Result<(), String> {
-        let txn =
-            self.0.get(&event).ok_or_else(|| format!("event {event} is not a transaction"))?;
-        let mut reads = txn.timed_reads();
-        if reads.any(|(moment, key, value)| self.may_have(key, value, moment) == Some(false)) {
-            return Ok(());
-        }
-        Err(format!("the reads of the transaction of event {event} may be valid"))
-    }
-
-    /// Returns true if a key may have a value at a moment; `None` if timestamps do not tell.
-    fn may_have(&self, key: &Key, value: Option<&Value>, moment: Moment) -> Option<bool> {
-        // A transaction that began after one of this moment or a later one had returned is too late.
-        let end = |txn: &Txn| txn.commit_ts.map(|ts| (ts, 1)).or(txn.start_ts.map(|ts| (ts, 2)));
-        let later = self.0.values().filter(|txn| end(txn).is_some_and(|end| end >= moment));
-        let too_late = later.filter_map(|txn| txn.returned).min().unwrap_or(u64::MAX);
-        // The last moments at which the key was given this value, and at which it had another one.
-        let (mut given, mut other) = (value.is_none().then_some((0, 0)), None);
-        for txn in self.0.values() {
-            let reads = txn
-                .timed_reads()
-                .filter(|(at, of, it)| *of == key && *at <= moment && *it != value);
-            other = other.max(reads.map(|(at, ..)| at).max());
-            let mut writes =
-                txn.steps.iter().map(|it| &it.0).filter(|it| it.is_write() && it.key() == key);
-            if writes.clone().any(|step| matches!(step, Step::Append(..))) {
-                return None;
-            }
-            let Some(write) = writes.next_back() else { continue };
-            let is_same = write.value() == value;
-            if txn.returned.is_none() {
-                if is_same && txn.invoked <= too_late {
-                    return Some(true);
-                }
-                continue;
-            }
-            let commit = (txn.commit_ts?, 1);
-            // A locking read may follow another transaction's commit of the same timestamp.
-            if is_same
-                && (commit.0, 0) == moment
-                && !txn.timed_reads().any(|it| (it.0, it.1) == (moment, key))
-            {
-                return None;
-            }
-            let last = if is_same { &mut given } else { &mut other };
-            *last = (*last).max(Some(commit).filter(|it| *it <= moment));
-        }
-        Some(given.is_some() && given >= other)
-    }
 }
 
 impl Txn {
@@ -166,7 +115,7 @@ impl Txn {
     }
 
     /// The reads of single values whose moment is known.
-    fn timed_reads(&self) -> impl Iterator<Item = (Moment, &Key, Option<&Value>)> {
+    pub(super) fn timed_reads(&self) -> impl Iterator<Item = (Moment, &Key, Option<&Value>)> {
         let moments =
             [(false, self.start_ts.map(|ts| (ts, 2))), (true, self.commit_ts.map(|ts| (ts, 0)))];
         moments.into_iter().flat_map(|(at_commit, moment)| {

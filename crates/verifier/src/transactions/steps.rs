@@ -21,7 +21,8 @@ pub(super) struct Gap {
 impl Transactions {
     /// Rewrites all steps. A scan of a transaction that `is_expanded` reads every key of the history
     /// in the range that it covered. Any other reads only the keys that a [`Gap`] cannot stand for:
-    /// those that its transaction names, and those that are read at the maximum timestamp.
+    /// those that its transaction names, those that are read at the maximum timestamp, and those that
+    /// another transaction found in the same snapshot.
     pub fn simplified(mut self, is_expanded: impl Fn(u64) -> bool) -> Self {
         let mut keys = BTreeSet::new();
         for (step, seen) in self.0.values().flat_map(|txn| &txn.steps) {
@@ -32,20 +33,17 @@ impl Transactions {
             }
         }
         let latest: BTreeSet<Key> = self.0.values().filter_map(Txn::latest_key).cloned().collect();
-        let mut starts: BTreeMap<Option<u64>, usize> = BTreeMap::new();
-        for txn in self.0.values() {
-            *starts.entry(txn.start_ts).or_default() += 1;
-        }
+        let shared = self.found_in_shared_snapshots();
+        let none = BTreeSet::new();
         for (event, txn) in &mut self.0 {
-            // Transactions that share a snapshot are compared key by key.
-            let is_shared = txn.start_ts.is_some() && starts[&txn.start_ts] > 1;
-            let others = if is_expanded(*event) || is_shared { &keys } else { &latest };
+            let others = if is_expanded(*event) { &keys } else { &latest };
+            let found = txn.start_ts.and_then(|start| shared.get(&start)).unwrap_or(&none);
             let own: BTreeSet<Key> = txn.steps.iter().map(|(step, _)| step.key().clone()).collect();
             let absent = txn.returned.map(|_| Seen::Value(None));
             for (step, seen) in std::mem::take(&mut txn.steps) {
                 match (step, seen) {
                     (Step::Scan(scan), Some(Seen::Pairs(pairs))) => {
-                        match gap(&scan, &pairs, [&own, others]) {
+                        match gap(&scan, &pairs, [&own, others, found]) {
                             Some(gap) => {
                                 txn.steps.extend(reads(&gap.except, &pairs));
                                 txn.gaps.push(gap);
@@ -71,11 +69,34 @@ impl Transactions {
         }
         self
     }
+
+    /// For each start timestamp of several transactions, the keys in which they found a value.
+    fn found_in_shared_snapshots(&self) -> BTreeMap<u64, BTreeSet<Key>> {
+        let mut starts: Vec<u64> = self.0.values().filter_map(|txn| txn.start_ts).collect();
+        starts.sort_unstable();
+        let repeated = starts.windows(2).filter(|two| two[0] == two[1]);
+        let mut shared: BTreeMap<_, _> = repeated.map(|two| (two[0], BTreeSet::new())).collect();
+        for txn in self.0.values() {
+            let Some(found) = txn.start_ts.and_then(|start| shared.get_mut(&start)) else {
+                continue;
+            };
+            for (step, seen) in &txn.steps {
+                match seen {
+                    Some(Seen::Pairs(pairs)) => {
+                        found.extend(pairs.iter().map(|(key, _)| key.clone()));
+                    }
+                    Some(Seen::Value(Some(_))) => drop(found.insert(step.key().clone())),
+                    _ => {}
+                }
+            }
+        }
+        shared
+    }
 }
 
 /// The range that a scan covered, except its pairs and these keys; `None` if not even a store of
 /// exactly its pairs would have returned them.
-fn gap(scan: &Scan, pairs: &[(Key, Value)], keys: [&BTreeSet<Key>; 2]) -> Option<Gap> {
+fn gap(scan: &Scan, pairs: &[(Key, Value)], keys: [&BTreeSet<Key>; 3]) -> Option<Gap> {
     let mut start = scan.start.clone();
     let mut end = Some(scan.end.clone()).filter(|end| !end.is_empty());
     let is_within = |key: &Key| start <= *key && end.as_ref().is_none_or(|end| key < end);

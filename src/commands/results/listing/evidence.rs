@@ -12,7 +12,7 @@ use checker::{
     trace::{Blame, KeyTrace},
 };
 use explain::timeline::{Recording, Timeline};
-use histories::{Format, Key, Process, ReadError, jsonl::Text};
+use histories::{Attempt, EventRef, Format, Key, Process, ReadError, jsonl::Text};
 use judge::{Verdict, evidence::explaining::run_of};
 use std::collections::BTreeMap;
 use text::words::counted;
@@ -84,21 +84,25 @@ impl Evidence {
             let gap = "a pipe is read only once, so wrong responses are not marked, and --key needs a whole key";
             return Self { gaps: vec![gap.into()], ..Self::default() };
         };
-        let (run, mut recording) = (run_of(&path), Recording::default());
-        // The listing reports a malformed line when it gets there.
-        let _malformed = source.visit_with_attempts(|event, attempts| {
+        let run = run_of(&path);
+        let mut recording = Recording::default();
+        let mut record = |event: EventRef<'_>, attempts: &[Attempt]| {
             if event.process == Process::Nemesis || recording.operation_count() < OPERATIONS_MAX {
                 recording.observe(event, attempts);
             }
-            Ok::<(), ReadError>(())
-        });
+        };
+        let judged = if let Some(run) = run.as_ref().filter(|run| run.history() == path) {
+            // The listing reports a malformed line when it gets there.
+            let _malformed = source.visit_with_attempts(|event, attempts| {
+                record(event, attempts);
+                Ok::<(), ReadError>(())
+            });
+            report::html::assessed(run)
+        } else {
+            judge::check_history_with(&path, &args.reading.judging(&args.run), &mut record)
+        };
         let timeline = recording.finish(run.as_ref());
         let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
-
-        let judged = match run.filter(|it| it.history() == path) {
-            Some(run) => report::html::assessed(&run),
-            None => judge::check_history(&path, &args.reading.judging(&args.run)),
-        };
         let marked = judged.ok().and_then(|it| {
             evidence.mark_transactions(&it);
             evidence.mark_examples(&it);

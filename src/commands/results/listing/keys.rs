@@ -2,7 +2,8 @@
 
 use crate::{cli::ReportArgs, commands::results::check};
 use histories::{
-    Answer, EventRef, Key, Operation, OperationRef, Outcome, ReadError, What, WhatRef, jsonl::Text,
+    Answer, AnswerRef, EventRef, Key, Operation, OperationRef, OutcomeRef, ReadError, WhatRef,
+    jsonl::Text,
 };
 use std::collections::BTreeSet;
 
@@ -65,13 +66,16 @@ pub(super) fn visit(event: EventRef<'_>, each: &mut dyn FnMut(&[u8])) {
         }
         Operation::BatchPut { pairs } => pairs.iter().map(|it| &it.0).for_each(each),
         Operation::Transaction(it) => it.steps.iter().map(histories::Step::key).for_each(each),
-        Operation::Scan { .. } => match event.to_event().what {
-            What::Complete(_, Outcome::Ok(Answer::ScannedKeys(keys))) => keys.iter().for_each(each),
-            What::Complete(_, Outcome::Ok(Answer::Scanned(pairs))) => {
-                pairs.iter().map(|it| &it.0).for_each(each);
+        Operation::Scan { .. } => {
+            let WhatRef::Complete(_, OutcomeRef::Ok(AnswerRef::Other(answer))) = event.what else {
+                return;
+            };
+            match answer {
+                Answer::ScannedKeys(keys) => keys.iter().for_each(each),
+                Answer::Scanned(pairs) => pairs.iter().map(|(key, _)| key).for_each(each),
+                _ => {}
             }
-            _ => {}
-        },
+        }
         Operation::DeleteRange { .. } => {}
     }
 }

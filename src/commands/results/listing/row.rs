@@ -10,7 +10,8 @@ const ROOM: usize = 67;
 /// Remarks begin here if they can, which is after a get or a put of a YCSB key.
 const REMARK_AT: usize = 49;
 const GUTTER: usize = 2;
-const SPACES: &str = "           ";
+/// As many as the widest gap, which is that before a remark.
+const SPACES: &str = "                                                 ";
 /// An event may be recorded after later ones, so this many rows wait for it.
 const WAITING_MAX: usize = 50_000;
 /// Lines are printed in chunks of this size, because each print is a system call.
@@ -87,9 +88,9 @@ impl Rows {
     }
 }
 
-/// Most lines are printable ASCII, which needs no copy.
+/// Most lines are printable ASCII and our own arrows, which need no copy.
 fn escaped(line: String) -> String {
-    let is_plain = line.bytes().all(|byte| (b' '..=b'~').contains(&byte));
+    let is_plain = line.split('→').all(|part| part.bytes().all(|byte| matches!(byte, b' '..=b'~')));
     if is_plain { line } else { text::escaped(line) }
 }
 
@@ -144,7 +145,7 @@ fn with_remark(text: &str, remark: &str) -> String {
     let gutter = if text.is_empty() { 0 } else { GUTTER };
     let at = REMARK_AT.min(ROOM.saturating_sub(remark.chars().count()));
     let spaces = at.saturating_sub(text.chars().count()).max(gutter);
-    format!("{text}{:spaces$}{remark}", "")
+    [text, &SPACES[..spaces], remark].concat()
 }
 
 #[cfg(test)]

@@ -1,11 +1,13 @@
 //! Describes the operations and faults of a history.
 
 use histories::{
-    Answer, EventRef, FaultEvent, Key, Operation, Outcome, StepKind, What, WhatRef,
+    Answer, AnswerRef, EventRef, FaultEvent, Key, Operation, OperationRef, OutcomeRef, StepKind,
+    WhatRef,
     fault::field::{self, StoreRole},
     jsonl::Text,
     transaction::{Seen, Step},
 };
+use std::borrow::Cow;
 
 /// The number of items shown of a batch, a scan or a list.
 pub(super) const ITEMS_MAX: usize = 8;
@@ -22,70 +24,81 @@ pub(super) struct Words {
 impl Words {
     /// Returns an event's type and description, unless it is of no interest.
     pub fn event(&self, event: EventRef<'_>) -> Option<(&'static str, String)> {
-        match event.what {
-            WhatRef::FaultInvoke(step) => return Some(("invoke", fault(step, false)?)),
-            WhatRef::FaultComplete(step) => return Some(("info", fault(step, true)?)),
-            _ => {}
-        }
-        Some(match event.to_event().what {
-            What::Invoke(it) => ("invoke", self.request(&it)?),
-            What::Complete(it, Outcome::Fail) => ("fail", self.request(&it)?),
-            What::Complete(it, Outcome::Info) => ("info", self.request(&it)?),
-            What::Complete(Operation::Transaction(it), Outcome::Ok(Answer::Committed(answer))) => {
-                ("ok", format!("txn {}", self.steps(it.steps_seen(Some(&answer)))?))
+        Some(match event.what {
+            WhatRef::FaultInvoke(step) => ("invoke", fault(step, false)?),
+            WhatRef::FaultComplete(step) => ("info", fault(step, true)?),
+            WhatRef::Invoke(request) => ("invoke", self.request(request)?),
+            WhatRef::Complete(request, OutcomeRef::Fail) => ("fail", self.request(request)?),
+            WhatRef::Complete(request, OutcomeRef::Info) => ("info", self.request(request)?),
+            WhatRef::Complete(
+                OperationRef::Other(Operation::Transaction(request)),
+                OutcomeRef::Ok(AnswerRef::Other(Answer::Committed(answer))),
+            ) => ("ok", format!("txn {}", self.steps(request.steps_seen(Some(answer)))?)),
+            WhatRef::Complete(request, OutcomeRef::Ok(answer)) => {
+                let request = self.request(request)?;
+                match self.response(answer) {
+                    Some(response) => ("ok", [&request, " → ", &response].concat()),
+                    None => ("ok", request),
+                }
             }
-            What::Complete(it, Outcome::Ok(answer)) => {
-                let request = self.request(&it)?;
-                let response = self.response(&answer).map(|it| format!(" → {it}"));
-                ("ok", request + &response.unwrap_or_default())
-            }
-            What::FaultInvoke(_) | What::FaultComplete(_) => return None,
         })
     }
 
-    fn key(&self, key: &Key) -> Option<String> {
-        self.key.as_ref().is_none_or(|it| it == key).then(|| Text(key.clone()).to_string())
+    fn is_selected(&self, key: &[u8]) -> bool {
+        self.key.as_ref().is_none_or(|selected| selected == key)
     }
 
-    fn pair(&self, key: &Key, bytes: Option<&[u8]>) -> Option<String> {
-        Some(format!("{} = {}", self.key(key)?, value(bytes)))
+    fn key<'a>(&self, key: &'a [u8]) -> Option<Cow<'a, str>> {
+        self.is_selected(key).then(|| as_text(key))
+    }
+
+    fn keys(&self, keys: &[Key]) -> Option<String> {
+        items_with(keys.iter().filter(|key| self.is_selected(key)), |key| as_text(key).into())
     }
 
     fn range(&self, start: &Key, end: Option<&Key>) -> Option<String> {
-        let end = end.cloned().unwrap_or_default();
+        let end = end.map_or(&[][..], Vec::as_slice);
         let covers =
-            self.key.as_ref().is_none_or(|it| start <= it && (end.is_empty() || *it < end));
-        covers.then(|| format!("{}..{}", Text(start.clone()), Text(end)))
+            self.key.as_ref().is_none_or(|key| start <= key && (end.is_empty() || key[..] < *end));
+        covers.then(|| [&as_text(start), "..", &as_text(end)].concat())
     }
 
     fn step(&self, step: &Step) -> Option<String> {
-        let arguments = match (step, step.value()) {
-            (Step::Scan(scan), _) => self.range(&scan.start, Some(&scan.end)),
-            (_, Some(bytes)) => self.pair(step.key(), Some(bytes)),
-            (_, None) => self.key(step.key()),
-        };
-        Some(format!("{} {}", step.name(), arguments?))
+        Some(match (step, step.value()) {
+            (Step::Scan(scan), _) => {
+                [step.name(), " ", &self.range(&scan.start, Some(&scan.end))?].concat()
+            }
+            (_, Some(bytes)) => {
+                [step.name(), " ", &self.key(step.key())?, " = ", &value(Some(bytes))].concat()
+            }
+            (_, None) => [step.name(), " ", &self.key(step.key())?].concat(),
+        })
     }
 
-    fn request(&self, operation: &Operation) -> Option<String> {
-        let arguments = match operation {
-            Operation::Get { key } | Operation::Delete { key } => self.key(key)?,
-            Operation::Put { key, value, .. } => self.pair(key, Some(value))?,
-            Operation::Cas { key, expected, new } => {
+    fn request(&self, operation: OperationRef<'_>) -> Option<String> {
+        use OperationRef::{Cas, Delete, Get, Other, Put};
+        let arguments: Cow<'_, str> = match operation {
+            Get { key } | Delete { key } => self.key(key)?,
+            Put { key, value } => self.is_selected(key).then(|| pair(key, Some(value)))?.into(),
+            Cas { key, expected, new } => {
                 let key = self.key(key)?;
-                format!("{key} from {} to {}", value(expected.as_deref()), value(Some(new)))
+                format!("{key} from {} to {}", value(expected), value(Some(new))).into()
             }
-            Operation::BatchGet { keys } | Operation::BatchDelete { keys } => {
-                items(keys.iter().filter_map(|it| self.key(it)))?
+            Other(Operation::Put { key, value, .. }) => return self.request(Put { key, value }),
+            Other(Operation::BatchGet { keys } | Operation::BatchDelete { keys }) => {
+                self.keys(keys)?.into()
             }
-            Operation::BatchPut { pairs } => self.pairs(pairs)?,
-            Operation::Scan { start, end, limit, .. } => {
-                format!("{} limit {limit}", self.range(start, end.as_ref())?)
+            Other(Operation::BatchPut { pairs }) => self.pairs(pairs)?.into(),
+            Other(Operation::Scan { start, end, limit, .. }) => {
+                format!("{} limit {limit}", self.range(start, end.as_ref())?).into()
             }
-            Operation::DeleteRange { start, end } => self.range(start, end.as_ref())?,
-            Operation::Transaction(it) => self.steps(it.steps_seen(None))?,
+            Other(Operation::DeleteRange { start, end }) => self.range(start, end.as_ref())?.into(),
+            Other(Operation::Transaction(request)) => self.steps(request.steps_seen(None))?.into(),
+            Other(
+                single @ (Operation::Get { .. } | Operation::Delete { .. } | Operation::Cas { .. }),
+            ) => return self.request(single.borrowed()),
         };
-        Some(format!("{} {arguments}", operation.name()))
+        Some([operation.name(), " ", &arguments].concat())
     }
 
     /// A transaction makes sense only as a whole, unless it has too many steps to read.
@@ -103,54 +116,82 @@ impl Words {
     }
 
     fn pairs(&self, pairs: &[(Key, Vec<u8>)]) -> Option<String> {
-        items(pairs.iter().filter_map(|(key, bytes)| self.pair(key, Some(bytes))))
+        let selected = pairs.iter().filter(|(key, _)| self.is_selected(key));
+        items_with(selected, |(key, bytes)| pair(key, Some(bytes)))
     }
 
-    fn response(&self, answer: &Answer) -> Option<String> {
+    fn response<'a>(&self, answer: AnswerRef<'a>) -> Option<Cow<'a, str>> {
         let found = match answer {
-            Answer::Done | Answer::Cas { swapped: true, .. } | Answer::Committed(_) => return None,
-            Answer::Got(it) => Some(value(it.as_deref())),
-            Answer::Cas { previous, .. } => {
-                Some(format!("not swapped, found {}", value(previous.as_deref())))
+            AnswerRef::Got(bytes) => return Some(value(bytes)),
+            AnswerRef::Cas { swapped: false, previous } => {
+                Some(format!("not swapped, found {}", value(previous)))
             }
-            Answer::CasFailed => Some("not swapped".to_owned()),
-            Answer::GotBatch(pairs) => {
-                items(pairs.iter().filter_map(|(key, it)| self.pair(key, it.as_deref())))
+            AnswerRef::Other(Answer::CasFailed) => Some("not swapped".to_owned()),
+            AnswerRef::Other(Answer::GotBatch(pairs)) => {
+                let selected = pairs.iter().filter(|(key, _)| self.is_selected(key));
+                items_with(selected, |(key, bytes)| pair(key, bytes.as_deref()))
             }
-            Answer::Scanned(pairs) => self.pairs(pairs),
-            Answer::ScannedKeys(keys) => items(keys.iter().filter_map(|it| self.key(it))),
+            AnswerRef::Other(Answer::Scanned(pairs)) => self.pairs(pairs),
+            AnswerRef::Other(Answer::ScannedKeys(keys)) => self.keys(keys),
+            AnswerRef::Done | AnswerRef::Cas { swapped: true, .. } | AnswerRef::Other(_) => {
+                return None;
+            }
         };
-        Some(
-            found.unwrap_or_else(|| {
-                if self.key.is_some() { "not this key" } else { "nothing" }.into()
-            }),
-        )
+        let nothing = if self.key.is_some() { "not this key" } else { "nothing" };
+        Some(found.map_or(nothing.into(), Cow::Owned))
     }
 }
 
 fn seen(seen: &Seen) -> String {
     let list = match seen {
-        Seen::Value(it) => return value(it.as_deref()),
+        Seen::Value(it) => return value(it.as_deref()).into(),
         Seen::List(all) => all.iter().map(|it| value(Some(it))).collect::<Vec<_>>().join(" "),
         Seen::Pairs(pairs) => Words { key: None }.pairs(pairs).unwrap_or_default(),
     };
     format!("[{list}]")
 }
 
-pub(super) fn items(mut all: impl Iterator<Item = String>) -> Option<String> {
-    let shown: Vec<String> = all.by_ref().take(ITEMS_MAX).collect();
+pub(super) fn items(all: impl Iterator<Item = String>) -> Option<String> {
+    items_with(all, |item| item)
+}
+
+/// Describes the first items, and only counts the others.
+fn items_with<T>(
+    mut all: impl Iterator<Item = T>,
+    describe: impl Fn(T) -> String,
+) -> Option<String> {
+    let mut shown = describe(all.next()?);
+    for item in all.by_ref().take(ITEMS_MAX - 1) {
+        shown.push_str(", ");
+        shown.push_str(&describe(item));
+    }
     match all.count() {
-        0 => (!shown.is_empty()).then(|| shown.join(", ")),
-        more => Some(format!("{} and {more} more", shown.join(", "))),
+        0 => Some(shown),
+        more => Some(format!("{shown} and {more} more")),
     }
 }
 
+fn pair(key: &[u8], bytes: Option<&[u8]>) -> String {
+    [&as_text(key), " = ", &value(bytes)].concat()
+}
+
+/// Returns bytes as [`Text`] shows them, without a copy if they are UTF-8.
+fn as_text(bytes: &[u8]) -> Cow<'_, str> {
+    str::from_utf8(bytes).map_or_else(|_| Text(bytes.to_vec()).to_string().into(), Cow::Borrowed)
+}
+
 /// Returns a value without the dots that workloads pad it with.
-fn value(bytes: Option<&[u8]>) -> String {
-    let Some(bytes) = bytes else { return "nothing".to_owned() };
-    let text = Text(bytes.to_vec()).to_string();
-    let text = Some(text.trim_end_matches('.')).filter(|it| !it.is_empty()).unwrap_or(&text);
-    ::text::words::shortened(text, VALUE_CHARS_MAX)
+fn value(bytes: Option<&[u8]>) -> Cow<'_, str> {
+    let Some(bytes) = bytes else { return "nothing".into() };
+    let mut text = as_text(bytes);
+    if let Cow::Borrowed(padded) = text {
+        let trimmed = padded.trim_end_matches('.');
+        text = Cow::Borrowed(if trimmed.is_empty() { padded } else { trimmed });
+    }
+    if text.len() <= VALUE_CHARS_MAX || text.chars().count() <= VALUE_CHARS_MAX {
+        return text;
+    }
+    format!("{text:.VALUE_CHARS_MAX$}…").into()
 }
 
 /// Describes the beginning of a fault's step by its victims, and its end by its effects, if any.

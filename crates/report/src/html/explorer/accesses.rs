@@ -22,8 +22,7 @@ const ACCESSES_MAX: usize = 8_000_000;
 pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
     let mut filling = Filling::of(&read.timeline, judged);
     for (place, request, response) in read.notes.drain(..) {
-        let note = vec![filling.ranks[place].into(), request.into(), response.into()];
-        filling.tables.notes.push(Value::Array(note));
+        filling.tables.notes.push(&(filling.ranks[place], request, response));
     }
     let mut misses = misses(judged);
     for (trace, order) in read.history.ordered_traces(&judged.checked.keys) {
@@ -54,6 +53,8 @@ struct Filling<'a> {
     tables: Tables,
     timeline: &'a Timeline,
     ranks: Vec<usize>,
+    /// The event of each place. Searching these touches far less memory than the operations do.
+    events: Vec<u64>,
     /// The number of the current key, from 1, and for each place that of its latest access.
     key: usize,
     last_keys: Vec<usize>,
@@ -82,13 +83,13 @@ impl<'a> Filling<'a> {
             |it: i64| if it as u64 == INITIAL_CLIENT { "initial".into() } else { it.to_string() };
         tables.clients = clients.items().into_iter().map(name).collect();
         let last_keys = vec![0; ranks.len()];
-        Self { tables, timeline, ranks, key: 1, last_keys, blamed: blamed(judged) }
+        let events = operations.iter().map(|operation| operation.event).collect();
+        Self { tables, timeline, ranks, events, key: 1, last_keys, blamed: blamed(judged) }
     }
 
     fn add_trace(&mut self, trace: &KeyTrace<'_>, order: &[Transition]) {
         let operations = self.timeline.operations();
-        let place =
-            |it: &Access| operations.binary_search_by_key(&it.operation, |it| it.event).ok();
+        let place = |access: &Access| self.events.binary_search(&access.operation).ok();
         let places: Vec<Option<usize>> = trace.accesses.iter().map(place).collect();
         let mut is_added = vec![false; places.len()];
         let sources = sources(trace, order);
@@ -105,7 +106,7 @@ impl<'a> Filling<'a> {
             let rank = |at: Option<usize>| Some(self.ranks[places[at?]?]);
             if let Some(mut it) = objection(access, &rank) {
                 it["access"] = self.tables.accesses.into();
-                self.tables.wrongs.push(it);
+                self.tables.wrongs.push(&it);
             }
             let flags = tables::TRACED
                 + i64::from(access.wrong.is_some()) * tables::WRONG
@@ -121,9 +122,8 @@ impl<'a> Filling<'a> {
 
     /// Adds the scans that missed a key, and that its trace did not have.
     fn add_misses(&mut self, key: &[u8], scans: &[u64]) {
-        let operations = self.timeline.operations();
         for event in scans {
-            if let Ok(place) = operations.binary_search_by_key(event, |operation| operation.event)
+            if let Ok(place) = self.events.binary_search(event)
                 && self.last_keys[place] != self.key
             {
                 let row = AccessRow { flags: tables::WRONG, found: ABSENT, ..AccessRow::default() };

@@ -24,7 +24,7 @@ pub fn pack(finding: &FindingReport) -> String {
             finish_ns: Some(number + 1),
         });
         let request = if is_remark { &row.remark } else { &row.request };
-        tables.notes.push(json!([operation, request, row.response]));
+        tables.notes.push(&(operation, request, &row.response));
         let flags = i64::from(row.is_marked) * WRONG;
         tables.add_access(&AccessRow { operation, flags, ..AccessRow::default() });
     }

@@ -34,6 +34,20 @@ impl Column {
     }
 }
 
+/// The items of a JSON array, encoded as they arrive. As `serde_json` values, they would take many
+/// times the memory.
+#[derive(Debug, Default)]
+pub struct JsonList(Vec<u8>);
+
+impl JsonList {
+    pub fn push(&mut self, item: &impl serde::Serialize) {
+        if !self.0.is_empty() {
+            self.0.push(b',');
+        }
+        serde_json::to_writer(&mut self.0, item).expect("memory takes all bytes");
+    }
+}
+
 /// Numbers the distinct items of a column.
 #[derive(Debug)]
 pub struct Dictionary<T>(BTreeMap<T, i64>);
@@ -58,10 +72,21 @@ impl<T: Ord> Dictionary<T> {
     }
 }
 
-pub fn pack(head: &serde_json::Value, columns: impl Iterator<Item = Column>) -> String {
+/// `head` is an object with some fields, to which the lists are added.
+pub fn pack(
+    head: &serde_json::Value,
+    lists: &[(&str, JsonList)],
+    columns: impl Iterator<Item = Column>,
+) -> String {
     let mut stream = ZlibEncoder::new(Vec::new(), Compression::fast());
     let mut write = |bytes: &[u8]| stream.write_all(bytes).expect("memory takes all bytes");
-    write(format!("{head}\n").as_bytes());
+    write(head.to_string().strip_suffix('}').expect("an object").as_bytes());
+    for (name, list) in lists {
+        write(format!(",\"{name}\":[").as_bytes());
+        write(&list.0);
+        write(b"]");
+    }
+    write(b"}\n");
     for column in columns {
         let mut length = Column::default();
         length.push(column.length);

@@ -11,7 +11,7 @@ use histories::{
     Process, WhatRef,
 };
 use run_directory::RunDirectory;
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 
 /// The memory that an operation may take on average, and what each of its keys takes at least.
 const BYTES_PER_OPERATION: u64 = 512;
@@ -120,9 +120,12 @@ impl Reading {
         is_traced: bool,
     ) {
         let Read { excerpt, touches, notes, .. } = &mut self.read;
-        let answer: Option<Answer> = answer.as_ref().map(AnswerRef::to_answer);
-        notes.extend(words::note(request, answer.as_ref()).map(|it| (place, it.0, it.1)));
-        words::visit_parts(request, answer.as_ref(), &mut |part| {
+        let answer: Option<Cow<'_, Answer>> = answer.map(|answer| match answer {
+            AnswerRef::Other(whole) => Cow::Borrowed(whole),
+            _ => Cow::Owned(answer.to_answer()),
+        });
+        notes.extend(words::note(request, answer.as_deref()).map(|it| (place, it.0, it.1)));
+        words::visit_parts(request, answer.as_deref(), &mut |part| {
             self.bytes += BYTES_PER_ACCESS;
             if is_traced && excerpt.has_key(part.key) {
                 self.bytes += part.written_bytes();

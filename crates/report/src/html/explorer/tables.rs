@@ -2,7 +2,7 @@
 //!
 //! `scripts/types.js` describes the same fields.
 
-use super::packing::{self, Column, Dictionary};
+use super::packing::{self, Column, Dictionary, JsonList};
 use explain::timeline::{Outcome, Responder, Role};
 use serde_json::{Value, json};
 
@@ -53,9 +53,9 @@ pub struct AccessRow {
 pub struct Tables {
     pub clients: Vec<String>,
     /// For each key: its name, its status, its number of accesses and its values.
-    keys: Vec<Value>,
-    pub notes: Vec<Value>,
-    pub wrongs: Vec<Value>,
+    keys: JsonList,
+    pub notes: JsonList,
+    pub wrongs: JsonList,
     pub accesses: usize,
     accesses_with_key: usize,
     kinds: Dictionary<Kind>,
@@ -99,12 +99,7 @@ impl Tables {
     pub fn end_key(&mut self, name: Option<String>, status: &str, values: Vec<String>) {
         let count = self.accesses - std::mem::replace(&mut self.accesses_with_key, self.accesses);
         if count > 0 {
-            self.keys.push(Value::Array(vec![
-                name.into(),
-                status.into(),
-                count.into(),
-                values.into(),
-            ]));
+            self.keys.push(&(name, status, count, values));
         }
     }
 
@@ -121,9 +116,7 @@ impl Tables {
         head["kinds"] = kinds.collect();
         head["steps"] = json!(self.steps.items());
         head["clients"] = self.clients.into();
-        head["keys"] = self.keys.into();
-        head["notes"] = self.notes.into();
-        head["wrongs"] = self.wrongs.into();
-        packing::pack(&head, self.of_operations.into_iter().chain(self.of_accesses))
+        let lists = [("keys", self.keys), ("notes", self.notes), ("wrongs", self.wrongs)];
+        packing::pack(&head, &lists, self.of_operations.into_iter().chain(self.of_accesses))
     }
 }
