@@ -26,7 +26,7 @@ use plan::{
 };
 use std::{collections::BTreeSet, path::Path};
 
-fn read(_: &[String]) -> Result<Plan, String> {
+pub fn read(_: &[String]) -> Result<Plan, String> {
     Plan::draw(Config {
         target: fixtures::real(BinariesConfig::default()).target,
         ..Config::default()

@@ -45,6 +45,7 @@ mod page;
 mod repeats;
 mod results;
 mod retention;
+mod rotation;
 mod rows;
 mod second_check;
 mod self_tests;
@@ -342,6 +343,9 @@ fn list(
     let forecast = dry_run::Forecast::of(&mut agenda, header, rows)?;
     forecast.print(&matrix, &header.settings);
     if header.shard.is_whole() {
+        if let Some(rotation) = rotation::Rotation::of(&mut matrix, header, args.jobs)? {
+            text::result(rotation);
+        }
         forecast.warn_of_untested(&header.settings);
     }
     Ok(CommandEnd::Judged(judge::RunVerdict::Valid))

@@ -10,6 +10,8 @@ mod planned;
 mod plans;
 mod probes;
 #[cfg(test)]
+mod reference;
+#[cfg(test)]
 pub(crate) mod round_tests;
 mod rounds;
 mod stalls;
