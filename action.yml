@@ -20,7 +20,7 @@ inputs:
     description: How long each run of a matrix lasts. Setting it replaces the default search with the matrix
     default: ""
   config:
-    description: A settings file (docs/nightly.md) instead of `targets` and `time`
+    description: A settings file (docs/nightly-reference.md) instead of `targets` and `time`
     default: ""
   seed:
     description: Seed of the night. Empty = drawn
@@ -188,6 +188,7 @@ runs:
           ${{ steps.results.outputs.folder }}/summary.json
           ${{ steps.results.outputs.folder }}/summary.md
           ${{ steps.results.outputs.folder }}/journal.jsonl
+          ${{ steps.results.outputs.folder }}/issues
           ${{ steps.results.outputs.folder }}/failing
         retention-days: 90
 

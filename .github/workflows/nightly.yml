@@ -116,6 +116,7 @@ jobs:
             nights/latest/summary.md
             nights/latest/junit.xml
             nights/latest/journal.jsonl
+            nights/latest/issues
             nights/latest/failing
           retention-days: 90
       # Histories of failing runs are in the artifact; the cache carries what the next night needs.
@@ -204,7 +205,7 @@ jobs:
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
           TARGET_CC=musl-gcc cargo +1.95 check --locked --features parquet --target "$target"
 
-  # Property tests have a fixed seed everywhere else (docs/testing.md).
+  # Property tests have a fixed seed everywhere else (tests/README.md).
   properties:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
