@@ -1,16 +1,50 @@
-//! Interleavings whose clients are processes of client-go behind gate proxies.
+//! Episodes whose clients are processes of client-go or tikv-client behind proxies.
 
 use super::{LONG_TIME, transact, with_program};
-use crate::{embedded_cluster::go_worker, place::Place};
+use crate::{
+    embedded_cluster::go_worker,
+    place::{Place, tested::transactions_ok},
+};
+
+/// The known bug of each finding of the latest run, or else its sentence.
+fn bugs(place: &Place) -> Vec<Result<String, String>> {
+    let findings = place.judgement().interleavings.expect("a search").findings;
+    findings.into_iter().map(|finding| finding.known.ok_or(finding.sentence)).collect()
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn tikv_client_runs_both_searches_and_its_lost_batch_is_found_again() {
+    let place = Place::new();
+    // A search has at least one wave of sequences.
+    let (code, said) =
+        place.run("test --interleave --client tikv-client --workload register --seed 2 --time 1");
+    assert_eq!(code, Some(1), "{said}");
+    let lost_batch = Ok("tikv-client-unsent-batch".to_owned());
+    assert_eq!(bugs(&place)[0], lost_batch, "{said}");
+    let (code, said) = place.run("replay runs/latest/episode-1.json");
+    assert_eq!(code, Some(1), "{said}");
+    assert!(said.contains("the client is at fault"), "{said}");
+
+    let place = Place::new();
+    let search = "test --interleave --client tikv-client --seed 1";
+    let tester = place.spawn(&mut place.command(&format!("{search} {LONG_TIME}")));
+    let (_, said) = place.interrupt_when(tester, |run| transactions_ok(run) >= 10);
+    assert!(bugs(&place).iter().all(Result::is_ok), "{said}");
+    assert_eq!(place.servers(), Vec::<String>::new());
+}
 
 #[test]
 #[ignore = "needs Go and its module proxy"]
-fn a_search_with_client_go_finds_nothing_on_a_correct_cluster() {
+fn a_search_with_client_go_finds_only_its_known_bugs_on_a_correct_cluster() {
     for flags in ["--stores 3", "--api-version 2"] {
         let place = Place::new();
         let test = format!("test --interleave --seed 1 {flags}");
         let (code, said) = transact(&place, &test, go_worker(), 8, 10);
-        assert_eq!(code, Some(0), "{said}");
+        let bugs = bugs(&place);
+        let is_its_own = |bug: &String| bug.starts_with("client-go-");
+        assert!(bugs.iter().all(|bug| bug.as_ref().is_ok_and(is_its_own)), "{said}");
+        assert_eq!(code, Some((!bugs.is_empty()).into()), "{said}");
         assert!(place.judgement().operations["txn"].ok > 0, "{said}");
         assert_eq!(place.servers(), Vec::<String>::new());
     }

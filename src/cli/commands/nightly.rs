@@ -58,7 +58,7 @@ pub struct NightlyArgs {
     #[arg(long, value_name = "BUGS", value_delimiter = ',')]
     pub fixed: Vec<String>,
     /// Also test this client program, with interleavings and raw sequences (docs/clients.md)
-    #[arg(long, value_name = "COMMAND")]
+    #[arg(long, value_name = "COMMAND", hide_short_help = true)]
     pub client_command: Option<String>,
     /// A good build, on which each new failure's reproducer also runs
     ///

@@ -144,15 +144,14 @@ impl Matrix {
                 Some(Role::StandardTest) => (None, None),
                 // A search cannot pass without it.
                 Some(Role::Probe { .. }) if is_upgrade(plan) => (None, None),
-                Some(Role::Probe { .. }) if plan.config.workload.client_command.is_some() => {
-                    (None, None)
-                }
                 Some(Role::Probe { name }) => {
                     (last_run(label), has_rounds.then(|| swept::precedence(name)))
                 }
                 _ => (Some(usize::MAX), None),
             }
         });
+        // The user's client program is tested every night.
+        self.cells.sort_by_key(|cell| cell.plan.config.workload.client_command.is_none());
         let of_group =
             |it: &Group| it.rounds.iter().filter_map(|it| last_run(&it.cell.label)).max();
         for series in &mut self.rounds {

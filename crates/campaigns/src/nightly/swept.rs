@@ -233,11 +233,10 @@ mod tests {
         };
         let mut matrix = of(&settings, 1, &read).expect("a sweep");
         matrix.longest_waiting_first(|label| Some(usize::from(label.starts_with("client-"))));
-        let first = matrix.cells.iter().take(3);
-        let of_client: Vec<_> = first
-            .filter(|cell| cell.plan.config.workload.client_command == settings.client_program())
-            .map(|cell| &*cell.label)
-            .collect();
+        let first = &matrix.cells[..2];
+        let program = settings.client_program();
+        assert!(first.iter().all(|cell| cell.plan.config.workload.client_command == program));
+        let of_client: Vec<_> = first.iter().map(|cell| &*cell.label).collect();
         assert_eq!(of_client, ["client-transactions.embedded", "client-raw.embedded"]);
         assert!(!format!("{:?}", settings.hidden()).contains("secret"));
     }

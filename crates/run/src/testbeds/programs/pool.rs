@@ -5,7 +5,7 @@
 //! The proxies and pipes are served only while a method of the pool, or its runtime, runs.
 
 use super::{
-    activity::Activity,
+    activity::Threads,
     proxy::{Backend, Proxy},
 };
 use crate::testbeds::cluster::other;
@@ -14,7 +14,7 @@ use episodes::Trouble;
 use futures::future::join_all;
 use nemesis::awake::Instant;
 use plan::config::{Config, hide_arguments};
-use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 use targets::{client_process_id, under_test::UnderTest};
 use tokio::{
     runtime::{Builder, Runtime},
@@ -117,20 +117,29 @@ impl Pool {
 
     /// Serves the processes until nothing happens between two looks at their threads. A process
     /// whose proxy has been quiet since the last time is still waiting, and needs no look.
+    /// It returns early if one has asked PD for a route or an address, which the caller answers.
     pub(crate) fn settle(&self, workers: &[&Worker]) {
         let deadline = Instant::now() + SETTLES_WITHIN;
-        let mut woken = BTreeSet::new();
+        let mut threads = Threads::default();
+        let mut woken: Vec<&Worker> = Vec::new();
         let mut before = None;
         while Instant::now() < deadline {
             self.serve();
-            let active = workers.iter().filter(|worker| worker.proxy.take_activity());
-            woken.extend(active.filter_map(|worker| worker.process_id));
-            let now =
-                if self.backend.is_busy() { None } else { Activity::of(woken.iter().copied()) };
-            if now.is_none() {
-                std::thread::sleep(BUSY_POLL);
-            } else if now == before {
+            woken.extend(workers.iter().copied().filter(|worker| worker.proxy.take_activity()));
+            if workers.iter().filter(|worker| worker.proxy.take_lookup()).count() > 0 {
+                for worker in woken {
+                    worker.proxy.note_activity();
+                }
                 return;
+            }
+            for process in woken.iter().filter_map(|worker| worker.process_id) {
+                threads.watch(process);
+            }
+            let now = if self.backend.is_busy() { None } else { threads.look() };
+            match now {
+                None => std::thread::sleep(BUSY_POLL),
+                Some(_) if now == before => return,
+                Some(_) => threads.add_new(),
             }
             before = now;
         }

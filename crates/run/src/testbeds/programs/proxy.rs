@@ -87,6 +87,8 @@ struct Routes {
     phase: watch::Sender<Phase>,
     /// True if the process may have been woken since the last look at its threads.
     has_activity: AtomicBool,
+    /// True if the responder has got a lookup at PD since then.
+    has_lookup: AtomicBool,
     past_timestamps: AtomicI64,
 }
 
@@ -149,6 +151,7 @@ impl Proxy {
             addresses,
             phase: watch::Sender::new(Phase::Starting),
             has_activity: AtomicBool::new(true),
+            has_lookup: AtomicBool::new(false),
             past_timestamps: AtomicI64::new(0),
         });
         let mut servers = JoinSet::new();
@@ -181,11 +184,16 @@ impl Proxy {
     /// Takes the open calls from the responder. They and later ones reach only PD.
     pub(super) fn detach(&self) {
         self.routes.phase.send_replace(Phase::Spare);
+        self.take_lookup();
         self.note_activity();
     }
 
     pub(super) fn note_activity(&self) {
         self.routes.has_activity.store(true, Ordering::Relaxed);
+    }
+
+    pub(super) fn take_lookup(&self) -> bool {
+        self.routes.has_lookup.swap(false, Ordering::Relaxed)
     }
 
     pub(super) fn take_activity(&self) -> bool {
@@ -233,6 +241,9 @@ impl Routes {
         }
         let mut changes = self.phase.subscribe();
         let phase = changes.borrow_and_update().clone();
+        if matches!(phase, Phase::Working(_)) && LOOKUPS.contains(&&*call.path) {
+            self.has_lookup.store(true, Ordering::Relaxed);
+        }
         match phase {
             Phase::Working(responder) => tokio::select! {
                 biased;
