@@ -7,6 +7,7 @@ mod facts;
 mod protocol;
 mod score;
 mod scored_runs;
+mod sequels;
 mod troubles;
 
 use crate::{excerpt::unwrapped, place::Place};

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 /// An event this long before a failure may have triggered it.
 const BEFORE_FAILURE_NS: u64 = 10 * SECOND_NS;
-/// The same for a failure that is noticed late: a stall, or a checksum that differs.
+/// The same for a failure that may have been noticed late, such as a stall.
 const BEFORE_LATE_FAILURE_NS: u64 = 30 * SECOND_NS;
 /// A write may be lost when it is made, because of an event this long before it.
 const BEFORE_WRITE_NS: u64 = 5 * SECOND_NS;
@@ -113,7 +113,7 @@ impl<'a> Antecedents<'a> {
         // The stores' events have no bearing on PD, and an episode has named its own steps.
         if failure.component != Some(Component::Pd) && failure.preceded_by.is_empty() {
             failure.preceded_by = self.ranked(failure.trigger().map(|event| event.kind));
-            if !self.stores.is_empty() {
+            if !self.stores.is_empty() && failure.until_ns.is_none() {
                 self.list_rewrites(failure);
             }
         }
@@ -189,7 +189,8 @@ fn failed_ns(failure: &Explanation) -> Option<u64> {
     })
 }
 
-/// The beginning of the example's write, or of the suspect's last read that returned it.
+/// The beginning of the example's write, or of the suspect's last read that returned it. A checksum
+/// has no write, but knows since when its copy went unchecked.
 fn written_ns(failure: &Explanation) -> Option<u64> {
     if failure.until_ns.is_some() {
         return None;
@@ -202,10 +203,13 @@ fn written_ns(failure: &Explanation) -> Option<u64> {
         step.part == Part::LastCorrect
             && step.server.is_some_and(|by| Some(by.store) == failure.store)
     });
+    let is_crash = failure.name == findings::Kind::Crash.id();
+    let unchecked_ns = if is_crash { None } else { failure.since_ns };
     confirmed
         .map(|step| step.invoke_ns)
         .or_else(|| first_of(&[Part::LastWrite, Part::Conflict, Part::OtherSide]))
         .or_else(|| first_of(&[Part::Context, Part::FirstWrong]))
+        .or(unchecked_ns)
 }
 
 /// Returns true if an event concerns some regions, and adds the region from which it brought them

@@ -57,6 +57,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
         return evidence::list(to, None, Vec::new(), events);
     };
     let events = unchecked(timeline, store, to.region, crashed_ns);
+    to.since_ns = Some(events.iter().map(|event| event.at_ns).fold(crashed_ns, u64::min));
     let trigger = last_own_rewrite(&events);
     let cause = trigger.map(|event| {
         format!("; it {}, and no check of these keys passed there afterwards", dated(event))

@@ -110,6 +110,11 @@ impl Tally {
         correct.is_basis() && self.share(circumstance) > 0.9 && chance <= CHANCE_MAX
     }
 
+    /// Returns true if most of these reads have a circumstance.
+    pub fn is_typical(&self, circumstance: Circumstance) -> bool {
+        self.share(circumstance) >= SHARED_MIN
+    }
+
     pub fn is_basis(&self) -> bool {
         self.reads >= CORRECT_MIN
     }

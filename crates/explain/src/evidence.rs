@@ -116,6 +116,10 @@ pub(crate) fn add(
         involved.contains(it) && (lead.is_some() || trigger.is_some() || is_unfinished)
     });
     to.component = match blame.map(|blame| blame.ground) {
+        // A role does not explain a failure that replicas in other roles share.
+        Some(Ground::Authority(role @ (_, Side::Read))) if !comparison.wrong.is_typical(role) => {
+            None
+        }
         Some(ground) if ground.is_of_authority() => {
             attribution::responses::of_authority(scene, to, example, &own, ground)
         }
@@ -227,8 +231,12 @@ impl Comparison<'_> {
         let shared = [Fact::Disturbed, Fact::After(Kind::Elected), Fact::Since(Kind::Elected)]
             .map(|it| (it, Side::Read));
         let shared = shared.into_iter().find(|it| {
-            // Leaders change so often that one read after an election shows nothing.
-            let is_coincidence = it.0 == Fact::Since(Kind::Elected) && self.wrong.reads == 1;
+            // Leaders change so often that one read after an election shows nothing, unless it came
+            // at once, and the write had gone to another leader.
+            let is_successor = own.has((Fact::Follower, Side::Read));
+            let is_coincidence = self.wrong.reads == 1
+                && (it.0 == Fact::Since(Kind::Elected)
+                    || it.0 == Fact::After(Kind::Elected) && !is_successor);
             !self.is_loss
                 && !is_coincidence
                 && fits(it)

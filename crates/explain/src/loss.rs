@@ -10,8 +10,10 @@ use crate::{scene::Scene, symptom::Incident};
 enum Sequel {
     /// A later read returned it.
     Returned,
-    /// It was still missing at the end, or in a later read.
+    /// A later read lacked it too.
     Missing,
+    /// The key was not used again.
+    Unread,
     /// It was overwritten before another read.
     Overwritten,
 }
@@ -20,8 +22,9 @@ enum Sequel {
 pub(crate) struct Losses {
     /// The number of writes that came back.
     pub returned: usize,
-    /// True if those that were overwritten are taken to be lost.
-    are_others_lost: bool,
+    /// The number that later reads lacked too.
+    missing: usize,
+    has_cause: bool,
 }
 
 impl Losses {
@@ -29,15 +32,17 @@ impl Losses {
     pub fn of<'a>(scene: &Scene<'a>, incidents: &[&Incident<'a>], has_cause: bool) -> Self {
         let sequels: Vec<Sequel> = incidents.iter().map(|own| sequel(scene, own)).collect();
         let times = |sequel| sequels.iter().filter(|own| **own == sequel).count();
-        let (returned, missing) = (times(Sequel::Returned), times(Sequel::Missing));
-        Self { returned, are_others_lost: returned <= missing && (missing > 0 || has_cause) }
+        Self { returned: times(Sequel::Returned), missing: times(Sequel::Missing), has_cause }
     }
 
+    /// Returns true if an incident is a loss. One without a later read follows the others.
     pub fn includes<'a>(&self, scene: &Scene<'a>, incident: &Incident<'a>) -> bool {
+        let are_most_lost = self.returned <= self.missing;
         match sequel(scene, incident) {
             Sequel::Returned => false,
             Sequel::Missing => true,
-            Sequel::Overwritten => self.are_others_lost,
+            Sequel::Unread => are_most_lost,
+            Sequel::Overwritten => are_most_lost && (self.missing > 0 || self.has_cause),
         }
     }
 }
@@ -55,9 +60,11 @@ fn sequel<'a>(scene: &Scene<'a>, incident: &Incident<'a>) -> Sequel {
     let is_repeated = Some(last.invoke_ns) > first.finish_ns;
     let mut later = all[incident.responses[0] + 1..].iter();
     let is_overwritten = later.any(|own| own.wrote.is_some() && !own.has_failed);
-    if is_repeated || !is_overwritten || incident.is_final(scene) {
+    if is_repeated || incident.is_final(scene) {
         Sequel::Missing
-    } else {
+    } else if is_overwritten {
         Sequel::Overwritten
+    } else {
+        Sequel::Unread
     }
 }
