@@ -4,7 +4,7 @@ use super::{EPISODES_MAX, Reduction, RunKind, SCHEDULE, Traits, saved, shrink_wi
 use crate::episodes::Episode;
 use crate::{
     Plan,
-    config::{ClientName, Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
+    config::{Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -29,10 +29,7 @@ pub const INTERLEAVINGS: Traits = Traits {
     run_name: Some("interleave"),
     requested: || RunKind::Interleavings(Interleavings::default()),
     check,
-    settings: |config| {
-        let waits = (config.workload.client == ClientName::TikvClient).then_some(SHORT_WAITS);
-        SETTINGS.into_iter().chain(waits).collect()
-    },
+    settings: |_| SETTINGS.to_vec(),
     describe: |plan| describe(plan, "interleavings", listed(plan).len()),
     found: |plan, run| {
         saved(run, listed).map(|it| (!it.is_empty()).then(|| plan.with_episodes(it)))
@@ -50,9 +47,6 @@ const SETTINGS: [&str; 5] = [
     "cdc.min-ts-interval=1h",
     "gc.ratio-threshold=0.9",
 ];
-
-/// tikv-client leaves the length of every wait for a lock to the store.
-const SHORT_WAITS: &str = "pessimistic-txn.wait-for-lock-timeout=100ms";
 
 /// Episodes of a few transactions whose every step is scheduled.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

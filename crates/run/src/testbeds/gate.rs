@@ -8,6 +8,8 @@ use client::{
 use histories::Outcome;
 use http::{HeaderMap, HeaderValue};
 use http_body_util::{BodyExt, Full};
+use prost::Message;
+use proto::kvrpcpb::PessimisticLockRequest;
 use std::{sync::mpsc::Sender, time::Duration};
 use tokio::sync::oneshot;
 use tonic::{Status, body::Body};
@@ -15,6 +17,9 @@ use tower::{service_fn, util::BoxCloneSyncService};
 
 /// The bytes before a gRPC message: a compression flag and a length.
 const FRAME_HEADER_BYTES: usize = 5;
+
+/// The wait for a lock in an episode. A store's default is a second.
+const WAIT_MS: i64 = 100;
 
 /// PD's calls that return regions.
 const ROUTES: [&str; 4] = [
@@ -34,6 +39,19 @@ pub(crate) struct Call {
 }
 
 impl Call {
+    /// Shortens a wait for a lock whose length is left to the store, as the store's setting would.
+    pub(crate) fn with_short_wait(mut self) -> Self {
+        if self.path.ends_with("/KvPessimisticLock")
+            && PessimisticLockRequest::decode(&self.message[..])
+                .is_ok_and(|request| request.wait_timeout == 0)
+        {
+            // The last value of a field counts, and fields that the tester does not know stay.
+            let wait = PessimisticLockRequest { wait_timeout: WAIT_MS, ..Default::default() };
+            self.message = [&self.message[..], &wait.encode_to_vec()[..]].concat().into();
+        }
+        self
+    }
+
     pub(crate) fn asks_for_route(&self) -> bool {
         ROUTES.iter().any(|start| self.path.starts_with(start))
     }

@@ -223,7 +223,8 @@ impl Testbed for GatedTestbed<'_> {
     }
 
     fn send(&mut self, id: CallId) {
-        let (call, stores) = (self.gated(id).call.clone(), Arc::clone(&self.cluster.stores));
+        let call = self.gated(id).call.clone().with_short_wait();
+        let stores = Arc::clone(&self.cluster.stores);
         let sent = self.cluster.runtime.spawn(async move {
             match stores.forward(&call).await {
                 // Older stores lack it, and clients ignore its response.
