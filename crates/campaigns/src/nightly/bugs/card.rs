@@ -78,7 +78,8 @@ impl<'a> Card<'a> {
 
     fn add_diagnosis(&mut self) {
         let BugView { found, diagnosis, .. } = self.bug;
-        if found.known {
+        // The runs of earlier releases left no evidence to compare.
+        if found.known || found.lead.is_none() && diagnosis.grounds.is_empty() {
             return;
         }
         // The steps of an episode are its trigger.
