@@ -24,7 +24,7 @@ pub struct NightlyArgs {
     /// The subcommand, if it is not a night that is wanted.
     #[command(subcommand)]
     pub command: Option<NightlyCommand>,
-    /// File of runs and settings (docs/nightly.md) [default: built-in tests]
+    /// Settings file (docs/nightly-reference.md)
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// Total time limit, including the self-test except with --shard (seconds, or with a unit: 10m,
@@ -41,7 +41,7 @@ pub struct NightlyArgs {
     /// retried first
     #[arg(long, value_name = "DIR", default_value = "nights")]
     pub out: PathBuf,
-    /// Directory whose coverage.json also records these runs
+    /// Directory that also records the coverage
     #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
     /// Run the I-th of N equal parts of the matrix (docs/many-machines.md)

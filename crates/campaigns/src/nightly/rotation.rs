@@ -61,14 +61,17 @@ impl Rotation {
 
 impl fmt::Display for Rotation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let nights = counted(self.nights, "nightly run");
+        let nights = match self.nights {
+            1 => "one nightly run".to_owned(),
+            nights => format!("about {nights} nightly runs"),
+        };
         let probes = counted(self.probes, "probe");
         match self.probes - self.never_run {
             0 => write!(f, "none of the {probes} would fit in the time limit"),
-            _ if self.never_run == 0 => write!(f, "about {nights} would cover all {probes}"),
+            _ if self.never_run == 0 => write!(f, "{nights} would cover all {probes}"),
             covered => write!(
                 f,
-                "about {nights} would cover {covered} of {probes}; the others need a longer limit"
+                "{nights} would cover {covered} of {probes}; the others need a longer limit"
             ),
         }
     }

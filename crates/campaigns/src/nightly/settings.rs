@@ -179,7 +179,9 @@ impl NightSettings {
             .map_err(|error| CampaignError::UnreadableSettings("settings", path.into(), error))?;
         let settings = Self::parse(&text).map_err(|reason| {
             let place = path.display();
-            CampaignError::Settings(format!("{place}{reason}; docs/nightly.md lists the settings"))
+            CampaignError::Settings(format!(
+                "{place}{reason}; docs/nightly-reference.md lists the settings"
+            ))
         })?;
         Ok((settings, text))
     }
