@@ -87,7 +87,6 @@ fn flags_that_interleavings_cannot_honour_are_rejected() {
         ("--nemesis split", "omit --nemesis"),
         ("--txn-options shared-locks", "real TiKV"),
         ("--read-paths coprocessor", "real TiKV"),
-        ("--client tikv-client", "--client direct"),
         ("--stores 3 --replicas 1", "--replicas"),
     ] {
         let (code, said) = place.run(&format!("test --interleave {flags}"));

@@ -106,7 +106,6 @@ fn what_raw_sequences_cannot_honour_is_rejected() {
     let place = Place::new();
     for (flags, cause) in [
         ("--nemesis split", "omit --nemesis"),
-        ("--client tikv-client", "its own requests"),
         ("--operations get=1,put=1", "its own calls"),
         ("--regions 3", "its own regions"),
     ] {
@@ -115,6 +114,7 @@ fn what_raw_sequences_cannot_honour_is_rejected() {
     }
     for (step, cause) in [
         (json!({"step": "import"}), "--target binaries"),
+        (json!({"step": "get", "errors": {"pd-refuses": true}}), "only to a client library"),
         (json!({"step": "put", "times": 0}), "steps[0]: times"),
     ] {
         write_plan(&place, "", &json!([step]));

@@ -68,7 +68,7 @@ fn effect(command: Command) -> Result<String, Failure> {
         Command::Monitor(args) => format!("{:?}", args.config()?),
         Command::SelfTest(args) => format!("{:?}", args.self_test()?),
         Command::Fuzz(args) => format!("{:?}", args.fuzzing()?),
-        Command::Nightly(args) => format!("{:?}", (args.target, args.seed)),
+        Command::Nightly(args) => format!("{:?}", (args.target, args.seed, args.client_command)),
         Command::Replay(args) => {
             format!("{:?}", (stored(&args.run, false, &args.named)?, args.fail_fast))
         }
