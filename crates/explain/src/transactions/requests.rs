@@ -18,7 +18,8 @@ use text::words::counted;
 const STORED_MAX: usize = 200;
 const BRIEF_MAX: usize = 10;
 
-/// `parties` are the transactions that the failure is about, the writer first.
+/// `parties` are the transactions that the failure is about, the writer first and the
+/// wrong one last.
 pub(super) fn add(
     scene: &Scene<'_>,
     versions: &Versions<'_>,
@@ -27,19 +28,14 @@ pub(super) fn add(
     to: &mut Explanation,
 ) {
     let key = Text(versions.keys[key].name.to_vec());
-    let Some((header, mut all)) = scene.case.requests.and_then(|record| record.of_key(&key)) else {
+    let Some((header, all)) = scene.case.requests.and_then(|record| record.of_key(&key)) else {
         if to.protocol.missing_commit.is_some() {
             to.gaps.push("the run has no record of requests to show what removed the lock".into());
         }
         return;
     };
-    let regions: BTreeSet<u64> = all
-        .iter()
-        .filter(|request| !request.keys.is_empty())
-        .map(|request| request.region)
-        .collect();
-    all.retain(|request| regions.contains(&request.region));
-    all.sort_by_key(|request| request.sent_ns);
+    let reader = parties.last().and_then(|txn| caller(scene, versions, *txn));
+    let mut all = in_order(all, reader);
 
     let log = versions.log;
     let operations =
@@ -71,13 +67,15 @@ pub(super) fn add(
         }
     };
     let lock = loss.as_ref().map(|(txn, loss)| lock_sentence(&account.name(*txn), &all, loss));
+    let writer = loss.as_ref().map_or(parties[0], |(txn, _)| *txn);
+    let writer_start = starts.get(&writer).copied();
     let loss = loss.map(|(_, loss)| loss);
-    if let Some((record, start_ts)) = scene.case.requests.zip(starts.get(&parties[0])) {
-        let elsewhere = record.of_transaction(*start_ts).into_iter();
+    if let Some((record, start_ts)) = scene.case.requests.zip(writer_start) {
+        let elsewhere = record.of_transaction(start_ts).into_iter();
         all.extend(elsewhere.filter(|request| decides(request) && !request.keys.contains(&key)));
     }
 
-    let selection = Selection { from_ns, until_ns, party_starts, loss };
+    let selection = Selection { from_ns, until_ns, writer_start, party_starts, loss };
     let mut ranked: Vec<(u8, usize)> =
         (0..all.len()).filter_map(|at| Some((selection.rank(at, &all[at])?, at))).collect();
     ranked.sort_by_key(|(rank, at)| (*rank, all[*at].sent_ns));
@@ -97,6 +95,22 @@ pub(super) fn add(
     }
 }
 
+fn caller(scene: &Scene<'_>, versions: &Versions<'_>, txn: usize) -> Option<Caller> {
+    let operation = scene.case.timeline.operation(versions.log.all[txn].event)?;
+    Some(Caller { client: operation.client.try_into().ok()?, invoke_ns: operation.invoke_ns })
+}
+
+/// Sorts a key's requests by their sending, without those of other regions.
+fn in_order(mut all: Vec<Request>, reader: Option<Caller>) -> Vec<Request> {
+    let of_key = all.iter().filter(|request| !request.keys.is_empty());
+    let regions: BTreeSet<u64> = of_key.map(|request| request.region).collect();
+    all.retain(|request| regions.contains(&request.region));
+    // All reads of the latest version have one timestamp, and would pass for one transaction.
+    all.retain(|request| request.start_ts != u64::MAX || request.caller == reader);
+    all.sort_by_key(|request| request.sent_ns);
+    all
+}
+
 /// A history has no timestamps of failed and unknown transactions, but their requests have.
 fn start_timestamps(
     scene: &Scene<'_>,
@@ -105,14 +119,11 @@ fn start_timestamps(
     requests: &[Request],
 ) -> BTreeMap<usize, u64> {
     let start_ts = |txn: usize| {
-        let txn = &versions.log.all[txn];
-        let operation = scene.case.timeline.operation(txn.event)?;
-        let caller =
-            Caller { client: operation.client.try_into().ok()?, invoke_ns: operation.invoke_ns };
+        let caller = caller(scene, versions, txn)?;
         let own = requests
             .iter()
             .find(|request| request.caller == Some(caller) && request.is_from_owner());
-        txn.start_ts.or(own.map(|request| request.start_ts))
+        versions.log.all[txn].start_ts.or(own.map(|request| request.start_ts))
     };
     shown.iter().filter_map(|txn| Some((*txn, start_ts(*txn)?))).collect()
 }
@@ -137,11 +148,12 @@ fn lock_sentence(name: &str, all: &[Request], loss: &LockLoss) -> String {
 }
 
 /// The rank of the requests that a summary leaves out.
-const ROUTINE: u8 = 4;
+const ROUTINE: u8 = 5;
 
 struct Selection {
     from_ns: u64,
     until_ns: u64,
+    writer_start: Option<u64>,
     party_starts: Vec<u64>,
     loss: Option<LockLoss>,
 }
@@ -158,10 +170,19 @@ impl Selection {
         }
         let is_uneventful = request.was_misrouted() || request.response == Response::Running;
         if self.party_starts.contains(&request.start_ts) {
-            return Some(if is_uneventful || request.action == Action::Heartbeat {
-                ROUTINE
-            } else {
+            if is_uneventful || request.action == Action::Heartbeat {
+                return Some(ROUTINE);
+            }
+            let is_of_writer =
+                self.writer_start == Some(request.start_ts) && request.action != Action::Read;
+            // Many clients may ask for one status, and must not displace the wrong read.
+            let is_question = request.action == Action::CheckStatus;
+            return Some(if is_question {
+                4
+            } else if is_of_writer {
                 2
+            } else {
+                3
             });
         }
         let is_meanwhile = request.ended_ns >= self.from_ns && request.sent_ns <= self.until_ns;
@@ -170,7 +191,7 @@ impl Selection {
         if !is_meanwhile || is_plain_read {
             return None;
         }
-        Some(if request.may_have_written() && !is_uneventful { 3 } else { ROUTINE + 1 })
+        Some(if request.may_have_written() && !is_uneventful { 4 } else { ROUTINE + 1 })
     }
 }
 

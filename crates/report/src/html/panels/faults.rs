@@ -72,6 +72,21 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_lane_names_its_store_by_id() {
+        let mut seen = judge::measurements::faults_seen::FaultSeen::default();
+        seen.name = "kill@store-4".into();
+        seen.stores = [6].into();
+        let mut judged = judge::Verdict::of_nothing("");
+        judged.faults = vec![judge::measurements::fault_effect::FaultJudged {
+            seen,
+            ok_during: 0,
+            longest_gap_ns: 0,
+            first_success_after_ns: None,
+        }];
+        assert_eq!(faults(&judged).expect("a panel")["lanes"], json!(["kill store-6"]));
+    }
+
+    #[test]
     fn as_many_names_of_faults_as_faults_are_drawn_in_bounded_lanes() {
         let mut judgement = judge::Verdict::of_nothing("");
         judgement.faults = (0..200_000_u64)

@@ -25,11 +25,9 @@ pub fn cells(request: &ListedRequest) -> [String; 6] {
 pub fn caption(requests: &KeyRequests, shown: usize) -> String {
     let all = (requests.listed.len() as u64).saturating_add(requests.more);
     let part = if (shown as u64) < all { format!("{shown} of ") } else { String::new() };
-    format!(
-        "{part}{} around the failure on {}; U1 and so on are other transactions",
-        counted(all, "request"),
-        requests.key
-    )
+    let has_others = requests.listed.iter().any(|request| request.transaction.starts_with('U'));
+    let legend = if has_others { "; U1 and so on are other transactions" } else { "" };
+    format!("{part}{} around the failure on {}{legend}", counted(all, "request"), requests.key)
 }
 
 /// The summary's rows: the most telling requests, and what became of the lock.

@@ -36,6 +36,12 @@ function accessLink(scene, access, text) {
   return text ? made : tag("span", made, tag("span.dim", by));
 }
 
+/** A fault with the stores that its name lacks. @param {import("./types.js").Fault} fault */
+function faultName({ name, stores }) {
+  const named = name.split(/[ @=/]/);
+  return [name, ...stores.filter(it => !named.includes(it))].join(" ");
+}
+
 /** @param {Scene} scene */
 function circumstances({ run, at, op, failure }) {
   const until = op < 0 ? at : run.finish(op);
@@ -49,7 +55,7 @@ function circumstances({ run, at, op, failure }) {
     it => run.cluster.stateAt(it, null, at).process !== "running",
   );
   return [
-    fact("Faults", [...new Set(active.map(it => [it.name, ...it.stores].join(" ")))].join("; ")),
+    fact("Faults", [...new Set(active.map(faultName))].join("; ")),
     fact("Not running", down.map(it => `store-${it}`).join(", ")),
     fact("Feed", ...(failure?.feed ?? []).map(it => tag("div", it))),
     fact("Failure", failures.flatMap(it => [it.headline, it.note ?? []].flat()).join("; ")),
