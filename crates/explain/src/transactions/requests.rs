@@ -176,7 +176,8 @@ impl Selection {
             let is_of_writer =
                 self.writer_start == Some(request.start_ts) && request.action != Action::Read;
             // Many clients may ask for one status, and must not displace the wrong read.
-            let is_question = request.action == Action::CheckStatus;
+            let is_question = request.action == Action::CheckStatus
+                && matches!(request.response, Response::Committed(_));
             return Some(if is_question {
                 4
             } else if is_of_writer {
