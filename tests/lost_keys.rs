@@ -1,8 +1,8 @@
 //! A store that loses all of its keys, and many scans that come back empty: every command still
 //! shows each wrong scan, although a key keeps only a few of them.
 
-use crate::place::Place;
-use std::fmt::Write;
+use crate::place::{Place, outcome};
+use std::{fmt::Write, fs::File};
 
 const KEYS: usize = 300;
 const SCANS: usize = 200;
@@ -46,4 +46,27 @@ fn every_wrong_scan_is_marked_and_an_exported_key_stays_invalid() {
     place.expect("export lost.jsonl --out edn", 0);
     assert_eq!(reads(&std::fs::read_to_string(place.at("edn/150-k150.edn")).expect("a file")), 3);
     place.expect("check edn/150-k150.edn --initial :absent", 1);
+}
+
+#[test]
+fn standard_input_is_exported_with_as_few_scans_as_a_file() {
+    let place = Place::new();
+    std::fs::write(place.at("lost.jsonl"), history()).expect("written");
+    let input = File::open(place.at("lost.jsonl")).expect("a file");
+    let (code, output) = outcome(place.command("export - --out edn").stdin(input));
+    assert_eq!(code, Some(0), "{output}");
+    let edn = std::fs::read_to_string(place.at("edn/150-k150.edn")).expect("a file");
+    assert_eq!(edn.matches(":type :ok, :f :read").count(), 3);
+}
+
+#[test]
+fn any_invalid_key_can_be_minimized() {
+    let place = Place::new();
+    std::fs::write(place.at("lost.jsonl"), history()).expect("written");
+    for key in ["k020", "k250"] {
+        let output = place.expect(&format!("minimize lost.jsonl --key {key} -o {key}.jsonl"), 1);
+        assert!(output.contains("2 operations instead of"), "{output}");
+        let summary = place.expect(&format!("check {key}.jsonl"), 1);
+        assert!(summary.contains(key), "{summary}");
+    }
 }

@@ -1,20 +1,21 @@
 //! Histories with many scans and few writes, so that most reads of absence are left out. With and
-//! without timestamps, the selected ones must give the verdict of all.
+//! without timestamps, an order of the selected ones must explain all, as the verifier checks.
 
 use std::collections::BTreeMap;
 
-use checker::{RangeDetail, Validity};
+use checker::{Collector, Options, RangeDetail, Validity, check, prove};
 use histories::{
     Answer, Committed, Event, Key, Mode, Operation, Outcome, Process, Seen, Step, Transaction,
     Value, What,
 };
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
+use verifier::{Calls, Kind, verify};
 
-use super::ranges::{drop_a_pair, proved_with};
+use super::ranges::drop_a_pair;
 
 const CLIENTS: usize = 3;
-const EVENTS: u64 = 70;
+const EVENTS: u64 = 50;
 
 /// A store that executes one transaction at a time.
 #[derive(Default)]
@@ -94,25 +95,42 @@ fn history(random: &mut ChaCha8Rng, has_timestamps: bool) -> Vec<Event> {
     events
 }
 
+/// Returns the verdict that the selected reads give, and true if it is valid with a proof.
+fn verdict(events: Vec<Event>, seed: u64) -> (Validity, bool) {
+    let mut collector = Collector::new().with_range_detail(RangeDetail::Decisive);
+    let mut calls = Calls::default();
+    for event in events {
+        calls.push(event.borrowed());
+        collector.push(event).expect("well-formed");
+    }
+    let history = collector.finish();
+    let options = Options { counterexamples_max: 0, ..Options::default() };
+    let verdict = check(&history, &options);
+    if verdict.validity != Validity::Valid {
+        return (verdict.validity, false);
+    }
+    let lines = prove(&history, &verdict, &options).into_iter();
+    let proved = verify(calls, lines.map(|line| Ok(serde_json::to_string(&line).expect("JSON"))));
+    let proved = proved.unwrap_or_else(|error| panic!("seed {seed}: {error}"));
+    (Validity::Valid, proved.transactions == Some(Kind::Valid))
+}
+
 #[test]
-fn the_scans_around_each_change_give_the_verdict_of_all() {
+fn an_order_of_the_scans_around_each_change_explains_all_scans() {
     let count = super::histories() / 100;
-    let mut valid = 0;
+    let mut proved = 0;
     let mut invalid = 0;
     for seed in 0..count {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let mut events = history(&mut random, seed % 3 == 0);
-        for _ in 0..seed % 4 {
+        let is_correct = seed % 4 == 0;
+        if !is_correct {
             drop_a_pair(&mut events, &mut random);
         }
-        let whole = proved_with(RangeDetail::Full, &events).0.validity;
-        let selected = proved_with(RangeDetail::Decisive, &events).0.validity;
-        assert!(seed % 4 != 0 || selected != Validity::Invalid, "seed {seed}");
-        if whole != Validity::Unknown {
-            assert_eq!(selected, whole, "seed {seed}");
-        }
-        valid += u64::from(whole == Validity::Valid);
-        invalid += u64::from(whole == Validity::Invalid);
+        let (validity, is_proved) = verdict(events, seed);
+        assert!(!is_correct || validity != Validity::Invalid, "seed {seed}");
+        proved += u64::from(is_proved);
+        invalid += u64::from(validity == Validity::Invalid);
     }
-    assert!(valid.min(invalid) > count / 5, "{valid} valid and {invalid} invalid of {count}");
+    assert!(proved.min(invalid) > count / 8, "{proved} proved and {invalid} invalid of {count}");
 }

@@ -162,7 +162,7 @@ fn proved(events: &[Event]) -> (checker::TransactionsVerdict, Option<Proved>) {
     proved_with(RangeDetail::Bounded, events)
 }
 
-pub(super) fn proved_with(
+fn proved_with(
     detail: RangeDetail,
     events: &[Event],
 ) -> (checker::TransactionsVerdict, Option<Proved>) {

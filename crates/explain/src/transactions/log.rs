@@ -17,6 +17,8 @@ use std::{
 const ATTEMPTS_MAX: usize = 1_000;
 /// TiKV's errors for a request that did not enter the log.
 const REFUSALS: [&str; 2] = ["not leader", "proposal dropped"];
+/// A transaction with more writes than this has an index of them.
+const UNINDEXED_MAX: usize = 32;
 /// The hash of no value.
 pub(super) const ABSENT: u64 = 0;
 
@@ -58,6 +60,8 @@ pub(super) struct Txn {
     /// The store that served all its requests before the commit, if one did.
     pub reading_store: Option<u64>,
     pub writes: Vec<Write>,
+    /// The place of each key's last write, if there are many.
+    pub last_writes: BTreeMap<usize, usize>,
     pub locks: Vec<usize>,
     /// Its reads of what others wrote.
     pub reads: Vec<Read>,
@@ -99,7 +103,7 @@ pub(super) enum Via {
 pub(super) struct Scanned {
     pub start: Key,
     pub end: Option<Key>,
-    /// The keys that it returned, or that its transaction had written. Sorted.
+    /// The keys that it returned, and those in it that its transaction had written. Sorted.
     pub others: Vec<usize>,
 }
 
@@ -121,9 +125,17 @@ impl TransactionLog {
                     state: self.state(it.key(), it.value()),
                     is_append: matches!(it, Step::Append(..)),
                 });
-                let (writes, invoke_ns) = (writes.collect(), event.time_ns);
-                let (event, mode) = (event.index, it.mode);
-                self.all.push(Txn { event, mode, invoke_ns, writes, ..Txn::default() });
+                let mut txn = Txn {
+                    event: event.index,
+                    mode: it.mode,
+                    invoke_ns: event.time_ns,
+                    writes: writes.collect(),
+                    ..Txn::default()
+                };
+                if txn.writes.len() > UNINDEXED_MAX {
+                    txn.last_writes.extend(txn.writes.iter().map(|write| write.state.key).zip(0..));
+                }
+                self.all.push(txn);
             }
             WhatRef::Complete(OperationRef::Other(Operation::Transaction(it)), outcome) => {
                 let Some(own) = self.open.remove(&event.process) else { return };
@@ -175,7 +187,7 @@ impl TransactionLog {
     }
 
     fn add_reads(&mut self, own: usize, request: &Transaction, answer: &Committed) {
-        let mut written = Vec::new();
+        let mut written = BTreeMap::new();
         for (step, seen) in request.steps_seen(Some(answer)) {
             if let (Step::Scan(scan), Some(Seen::Pairs(pairs))) = (step, seen) {
                 self.add_scan(own, scan, pairs, &written);
@@ -192,13 +204,15 @@ impl TransactionLog {
                 _ => None,
             };
             let locks = matches!(step, Step::ReadLocked(_) | Step::Insert(..) | Step::Lock(_));
-            if let Some((value, via)) = found.filter(|_| !written.contains(&key)) {
+            if let Some((value, via)) = found
+                && !written.contains_key(step.key())
+            {
                 let state = State { key, value: hash(value) };
                 let is_locking = locks && request.mode == Mode::Pessimistic;
                 self.all[own].reads.push(Read { state, is_locking, via });
             }
             self.all[own].locks.extend(locks.then_some(key));
-            written.extend(step.is_write().then_some(key));
+            written.extend(step.is_write().then_some((step.key(), key)));
         }
     }
 
@@ -215,16 +229,21 @@ impl TransactionLog {
         }
     }
 
-    fn add_scan(&mut self, own: usize, scan: &Scan, pairs: &[(Key, Value)], written: &[usize]) {
-        let mut others = written.to_vec();
+    fn add_scan(
+        &mut self,
+        own: usize,
+        scan: &Scan,
+        pairs: &[(Key, Value)],
+        written: &BTreeMap<&Key, usize>,
+    ) {
+        let mut others = Vec::new();
         for (key, value) in pairs {
             let state = self.state(key, Some(value));
-            if !written.contains(&state.key) {
+            if !written.contains_key(key) {
                 self.all[own].reads.push(Read { state, is_locking: false, via: Via::Scan });
                 others.push(state.key);
             }
         }
-        others.sort_unstable();
         let (mut start, mut end) = (&scan.start, Some(&scan.end).filter(|it| !it.is_empty()));
         // A scan that reached its limit says nothing of the keys beyond its last pair.
         match pairs.last().filter(|_| scan.limit > 0 && pairs.len() >= scan.limit as usize) {
@@ -232,6 +251,10 @@ impl TransactionLog {
             Some((last, _)) => end = Some(end.map_or(last, |it| it.min(last))),
             None => {}
         }
+        let later = written.range::<&Key, _>(start..);
+        let covered = later.take_while(|(key, _)| end.is_none_or(|end| **key < end));
+        others.extend(covered.map(|(_, number)| *number));
+        others.sort_unstable();
         self.all[own].scans.push(Scanned { start: start.clone(), end: end.cloned(), others });
     }
 }
@@ -239,7 +262,10 @@ impl TransactionLog {
 impl Txn {
     /// Its last write of a key.
     pub fn written(&self, key: usize) -> Option<&Write> {
-        self.writes.iter().rfind(|it| it.state.key == key)
+        if self.last_writes.is_empty() {
+            return self.writes.iter().rfind(|write| write.state.key == key);
+        }
+        Some(&self.writes[*self.last_writes.get(&key)?])
     }
 
     pub fn is_historical(&self) -> bool {
