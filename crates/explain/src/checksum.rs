@@ -66,6 +66,14 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     evidence::list(to, trigger, Vec::new(), events);
 }
 
+/// Says so if the check that crashed a store singles out another than the known wrong ones.
+pub(crate) fn other_outlier(timeline: &Timeline, crashed: u64, wrong: &[u64]) -> Option<String> {
+    let Outlier { store, agreeing } = Outlier::of(timeline.checksums(), crashed)?;
+    let agreeing = stores(agreeing);
+    (!wrong.contains(&store))
+        .then(|| format!("in the failed check, {agreeing} agreed, and only store-{store} differed"))
+}
+
 /// The last restart or snapshot among one store's events, which are in order of time. Its splits
 /// and merges set it apart less, because every replica applies those.
 pub(crate) fn last_own_rewrite<'a>(events: &[&'a Event]) -> Option<&'a Event> {

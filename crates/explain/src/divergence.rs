@@ -126,17 +126,17 @@ fn of_keys<'a>(
     };
     // What followed a wrong copy's crash is listed nowhere.
     let written_ns = example.last.as_ref().map_or(0, |it| it.0.invoke_ns);
-    let failed_check = case.timeline.checksums().iter().find(|it| {
+    let mut failed_checks: Vec<_> = case.timeline.checksums().iter().collect();
+    failed_checks.retain(|it| {
         it.mismatch.is_some() && example.wrong.contains(&it.store) && it.at_ns > written_ns
     });
-    let end_ns = failed_check.map_or(end_ns, |it| it.at_ns - 1);
+    let end_ns = failed_checks.first().map_or(end_ns, |it| it.at_ns - 1);
     to.at_ns = Some(end_ns);
-    to.gaps.extend(failed_check.map(|it| {
-        format!(
-            "store-{} had crashed, and was read after a restart that may have changed it",
-            it.store
-        )
-    }));
+    if let Some(first) = failed_checks.first() {
+        let crashed = stores(failed_checks.iter().map(|it| it.store).collect::<BTreeSet<_>>());
+        to.gaps.push(format!("the restart of {crashed} after the crash may have changed the key"));
+        to.also.extend(checksum::other_outlier(case.timeline, first.store, &example.wrong));
+    }
     let sighting = |it: &Copies<'a>, store| read_at(end_ns, it, store);
     if let [store] = example.wrong[..] {
         let wrong = all.iter().filter_map(|it| Some(sighting(it, *it.wrong.first()?)));

@@ -20,7 +20,7 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 
 /// The name of the check, of its events, and of the header field that promises them.
-pub const NAME: &str = "admin";
+pub const NAME: &str = crate::verdict::Warning::ADMIN;
 
 /// The events that record a trace.
 pub fn trace_events(trace: &Trace) -> [What; 2] {

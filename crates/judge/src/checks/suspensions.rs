@@ -5,36 +5,18 @@
 //! its test from being valid.
 
 use crate::{
-    Verdict,
     checks::check::{Check, Facts, Outcome, vacuous},
     measurements::traffic::{
         Window,
-        awake::{BEGIN, EVENT, Suspensions},
+        awake::{BEGIN, EVENT},
     },
 };
 use histories::{FaultEvent, Header, What};
 use std::collections::BTreeSet;
-use text::words::seconds;
 
 /// The events of a suspension that began at this time, and ends with them.
 pub fn events(begin_ns: u64) -> [What; 2] {
     FaultEvent::read(EVENT.to_owned(), serde_json::json!({ BEGIN: begin_ns })).pair()
-}
-
-/// Says for how long the tester did not run, and which faults stayed active meanwhile.
-pub fn warning(run: &Verdict) -> Option<String> {
-    let mut all = Suspensions::default();
-    for (begin_ns, end_ns) in &run.suspensions_ns {
-        all.add(*begin_ns, *end_ns);
-    }
-    let length = seconds(all.total_ns()? / 1_000_000);
-    let held = run.faults.iter().filter(|it| all.within(it.seen.window()) > 0);
-    let held: BTreeSet<&str> = held.map(|it| &*it.seen.name).collect();
-    let sentence = format!("the tester was suspended for {length}, and observed nothing");
-    Some(match Vec::from_iter(held).join(", ") {
-        names if names.is_empty() => sentence,
-        names => format!("{sentence}; it could not heal {names} meanwhile"),
-    })
 }
 
 /// It follows the check of episodes.
@@ -107,6 +89,7 @@ mod tests {
         let run = run.with(&pause(2, 34)).with(&suspended(3, 33)).assess();
         assert_eq!(run.served_percent, Some(100));
         assert_eq!(run.faults[0].longest_gap_ns / SECOND, 2);
-        assert!(warning(&run).is_some_and(|it| it.contains("could not heal pause-leader")));
+        let warnings = crate::verdict::Warning::all(&run);
+        assert!(warnings.iter().any(|it| it.sentence.contains("could not heal pause-leader")));
     }
 }

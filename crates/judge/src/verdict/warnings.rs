@@ -3,13 +3,11 @@
 //! They follow from the verdict's other fields, so the verdicts of earlier releases have them too.
 
 use super::{LockWaits, Verdict};
-use crate::{
-    checks::{admin, majority, suspensions},
-    records::audit,
-};
+use crate::{measurements::traffic::awake::Suspensions, records::audit};
 use findings::{Finding, Severity};
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{collections::BTreeSet, fmt};
+use text::words::{counted, seconds};
 
 /// One kind of doubt, with its cases and what to do about it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,6 +28,8 @@ pub struct Warning {
 impl Warning {
     /// The check of the warnings about failover and evicted stores.
     pub const LIVENESS: &str = "liveness";
+    pub(crate) const ADMIN: &str = "admin";
+    pub(crate) const MAJORITY: &str = "majority";
     const SUSPENSIONS: &str = "suspensions";
 
     /// Returns the warnings of a run.
@@ -62,10 +62,10 @@ impl Warning {
         for loss in run.findings.iter().filter(|it| is_lost_change(it)) {
             let advice = "see whether PD's logs show an election at that time; without one, \
                           report it as a bug of PD";
-            all.add(admin::NAME, &loss.name, &loss.sentence, advice);
+            all.add(Self::ADMIN, &loss.name, &loss.sentence, advice);
         }
         all.0.extend(Self::of_majority(run));
-        if let Some(sentence) = suspensions::warning(run) {
+        if let Some(sentence) = suspension(run) {
             let advice = "that time tested nothing; if you did not stop the tester, check whether \
                           the machine slept or ran out of memory";
             all.add(Self::SUSPENSIONS, "suspended", &sentence, advice);
@@ -78,16 +78,21 @@ impl Warning {
         ![Self::LIVENESS, Self::SUSPENSIONS].contains(&self.check.as_str())
     }
 
+    pub(crate) fn uncertain_majority(requests: u64) -> String {
+        let requests = counted(requests, "request");
+        format!("{requests} succeeded while the voters or the faults were uncertain")
+    }
+
     fn of_majority(run: &Verdict) -> Option<Self> {
-        let coverage = run.checks.iter().find(|it| it.check == majority::NAME);
-        let counted = coverage.and_then(|it| it.covered.get("undecided").copied());
-        let count = counted.unwrap_or(run.uncertain_requests.len() as u64);
+        let coverage = run.checks.iter().find(|it| it.check == Self::MAJORITY);
+        let undecided = coverage.and_then(|it| it.covered.get("undecided").copied());
+        let count = undecided.unwrap_or(run.uncertain_requests.len() as u64);
         let mut requests = run.uncertain_requests.iter().cloned();
         let first = requests.next().map(|it| format!("; first, {it}")).unwrap_or_default();
         (count > 0).then(|| Self {
-            check: majority::NAME.into(),
-            name: majority::NAME.into(),
-            sentence: majority::doubt(count) + &first,
+            check: Self::MAJORITY.into(),
+            name: Self::MAJORITY.into(),
+            sentence: Self::uncertain_majority(count) + &first,
             further: requests.collect(),
             advice:
                 "this is harmless if the region changed or a fault ended meanwhile, as `report \
@@ -128,7 +133,23 @@ impl Warnings {
 /// Returns true for a change that PD lost without violating a guarantee.
 fn is_lost_change(finding: &Finding) -> bool {
     finding.name == episodes::admin::UNPROMISED_LOSS
-        || finding.check == admin::NAME
+        || finding.check == Warning::ADMIN
             && finding.severity == Severity::Leak
             && finding.part.is_none()
+}
+
+/// Says for how long the tester did not run, and which faults stayed active meanwhile.
+fn suspension(run: &Verdict) -> Option<String> {
+    let mut all = Suspensions::default();
+    for (begin_ns, end_ns) in &run.suspensions_ns {
+        all.add(*begin_ns, *end_ns);
+    }
+    let length = seconds(all.total_ns()? / 1_000_000);
+    let held = run.faults.iter().filter(|it| all.within(it.seen.window()) > 0);
+    let held: BTreeSet<&str> = held.map(|it| &*it.seen.name).collect();
+    let sentence = format!("the tester was suspended for {length}, and observed nothing");
+    Some(match Vec::from_iter(held).join(", ") {
+        names if names.is_empty() => sentence,
+        names => format!("{sentence}; it could not heal {names} meanwhile"),
+    })
 }

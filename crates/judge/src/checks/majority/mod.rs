@@ -19,7 +19,6 @@ pub(crate) mod tests;
 mod trials;
 
 pub use epochs::is_part;
-pub(crate) use results::doubt;
 pub use results::summary;
 
 use crate::{
@@ -39,7 +38,7 @@ use std::path::Path;
 use trials::{Stake, Trial};
 
 /// The name of the check, and of its goal.
-pub const NAME: &str = "majority";
+pub const NAME: &str = crate::verdict::Warning::MAJORITY;
 
 /// With more regions than this, looking at all after each fault costs more than it saves.
 const SURVEYED_REGIONS_MAX: usize = 256;

@@ -8,6 +8,7 @@ use crate::{
     checks::check::{Facts, Outcome, violation},
     measurements::outages::{Loss, Outage, has_majority},
     records::quoted,
+    verdict::Warning,
 };
 use explain::words::moment;
 use findings::{Finding, Requested, Status, Subject, Topic};
@@ -191,7 +192,9 @@ impl MajorityCheck {
         }
         let result = match summary(&outcome.covered) {
             _ if failure.is_some() => failure,
-            None if undecided > 0 => result(Status::NotTested, &doubt(undecided)),
+            None if undecided > 0 => {
+                result(Status::NotTested, &Warning::uncertain_majority(undecided))
+            }
             // An earlier release's run keeps its goals, unless it gives cause for concern.
             _ if self.earlier_run.is_some() => None,
             Some(summary) => result(Status::Passed, &summary),
@@ -215,13 +218,12 @@ pub fn summary(covered: &BTreeMap<String, u64>) -> Option<String> {
     let mut parts = vec![format!("replicas without a majority served none of {sent}")];
     let untested = ["writes", "reads"].into_iter().filter(|it| !covered.contains_key(*it));
     parts.extend(untested.map(|it| format!("{it} were not tested")));
-    parts.extend(covered.get("undecided").map(|it| format!("besides those, {}", doubt(*it))));
+    parts.extend(
+        covered
+            .get("undecided")
+            .map(|it| format!("besides those, {}", Warning::uncertain_majority(*it))),
+    );
     Some(parts.join("; "))
-}
-
-pub(crate) fn doubt(requests: u64) -> String {
-    let requests = counted(requests, "request");
-    format!("{requests} succeeded while the voters or the faults were uncertain")
 }
 
 fn describe(outage: &Outage) -> String {

@@ -219,6 +219,23 @@ fn missing_evidence_neither_fails_nor_passes() {
 }
 
 #[test]
+fn a_warning_names_each_uncertain_request_and_the_evidence_that_it_lacks() {
+    let warnings = |case: Case| Run::default().with(&case.events()).assess().warnings;
+    assert_eq!(warnings(Case::default()), [], "a proven violation is a finding");
+    for (lack, case) in [
+        ("may have changed by then", Case { confirmation: confirmed(215, 5), ..Case::default() }),
+        ("not seen to last", Case { silence: silent(215, &[2, 3]), ..Case::default() }),
+    ] {
+        let requests = [put(220, "m"), put(222, "m")].concat();
+        let [warning] = &warnings(Case { requests, ..case })[..] else { panic!("{lack}") };
+        assert!(warning.sentence.starts_with("2 requests succeeded"), "{warning:?}");
+        for (text, time) in [(&warning.sentence, "from 220"), (&warning.further[0], "from 222")] {
+            assert!(["put of", time, lack].iter().all(|part| text.contains(part)), "{text}");
+        }
+    }
+}
+
+#[test]
 fn only_the_steps_of_a_transaction_that_need_raft_count() {
     use super::access::{Access, visit};
     use histories::{Mode, Operation, Step, Transaction};
