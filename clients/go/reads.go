@@ -29,7 +29,8 @@ func (t *transaction) read(keys ...[]byte) ([]text, error) {
 	}
 	values := make([]text, len(keys))
 	for i, key := range keys {
-		values[i] = orNil(found[string(key)].Value)
+		// A buffered value is overwritten in place by the next write of its key.
+		values[i] = orNil(bytes.Clone(found[string(key)].Value))
 		if _, isOwn := t.written(key); !isOwn && !t.IsPessimistic() {
 			t.existed[string(key)] = values[i] != nil
 		}

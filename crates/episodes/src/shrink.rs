@@ -20,6 +20,7 @@ pub(crate) fn smaller(episode: &Episode) -> Vec<Episode> {
     let statements = clients.clone().flat_map(|client| {
         (0..episode.clients[client].statements.len()).map(move |statement| (client, statement))
     });
+    only_errors(episode, &mut add);
     smaller_tables(episode, &mut add);
     clients.clone().for_each(|client| add(&|it| remove_client(it, client)));
     add(&|it| it.earlier.clear());
@@ -69,6 +70,32 @@ pub(crate) fn smaller(episode: &Episode) -> Vec<Episode> {
 }
 
 type Edit<'a> = &'a dyn Fn(&mut Episode);
+
+/// A failure after an injected error rarely needs more than the faults up to it. These edits come
+/// first, because a client program has time for few attempts.
+fn only_errors(episode: &Episode, add: &mut dyn FnMut(Edit<'_>)) {
+    let is_error = |step: &Step| match step {
+        Step::Send { fate, .. } => fate.error().is_some(),
+        _ => matches!(step, Step::PdRefuses { .. }),
+    };
+    let Some(last) = episode.steps.iter().rposition(is_error) else { return };
+    add(&|it| it.steps.truncate(last + 1));
+    add(&|it| {
+        it.steps.retain(|step| {
+            !matches!(step, Step::Timestamp { .. } | Step::Send { fate: Fate::Delivered, .. })
+        });
+    });
+    // GC is the resolver with the fewest requests.
+    if let Step::Send { client, request, .. } = episode.steps[last]
+        && request.resolves()
+    {
+        add(&|it| {
+            let resolver = &mut it.clients[usize::from(client) - 1];
+            resolver.kind = Kind::Gc;
+            resolver.statements.clear();
+        });
+    }
+}
 
 fn smaller_tables(episode: &Episode, add: &mut dyn FnMut(Edit<'_>)) {
     add(&|it| it.afterwards.clear());

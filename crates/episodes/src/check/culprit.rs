@@ -119,7 +119,8 @@ fn unjustified_report(trace: &Trace, index: usize, symptom: Symptom) -> Option<S
     };
     match client.end {
         End::Failed(_) => {
-            let mut errors = own().filter_map(Call::heard).flat_map(|response| &response.errors);
+            let heard = own().filter(|call| locks(call) || decides(call)).filter_map(Call::heard);
+            let mut errors = heard.flat_map(|response| &response.errors);
             // Clients go on after these.
             let passing = ["KeyIsLocked", "CommitTsExpired"];
             let is_rejected = errors.any(|error| !passing.contains(&&*error.name));

@@ -217,7 +217,9 @@ mod tests {
     #[test]
     fn every_target_gets_a_general_failure_first_and_then_every_other_choice() {
         let mut aims = ErrorAims::default();
-        for (target, method) in (0..).zip([Method::Get, Method::Commit]) {
+        for (target, method) in
+            [Method::Get, Method::Commit].map(|method| (hash(method.name()), method))
+        {
             let step = json!({"step": "send", "client": 1, "request": method, "key": "a"});
             let episode = json!({"regions": [0, 0], "clients": [{"kind": "gc"}], "steps": [step]});
             let episode = serde_json::from_value(episode).expect("an episode");

@@ -57,9 +57,10 @@ pub(super) fn failures(episode: &Episode, trace: &Trace) -> Vec<Failed> {
 
 impl Failed {
     /// Known bugs are shrunk a little after a search. A crash and an advance of safe-ts take seconds.
-    pub(super) fn shrink_time_afterwards(&self) -> Option<Duration> {
+    pub(super) fn shrink_time_afterwards(&self, searched: Duration) -> Option<Duration> {
         let is_quick = self.symptom != Symptom::Crash && !self.is_of_safe_ts();
-        let time = if self.is_of_client { SHRINK_OF_CLIENTS } else { SHRINK_KNOWN };
+        let most = if self.is_of_client { SHRINK_OF_CLIENTS } else { SHRINK_KNOWN };
+        let time = (searched / 24).clamp(SHRINK_KNOWN, most);
         (self.known.is_some() && is_quick).then_some(time)
     }
 
@@ -110,7 +111,9 @@ impl Failure for Failed {
             needed => needed.is_subset(&errors),
         });
         let at = same.or(is_full.then_some(0))?;
-        let (form, rank) = (forms.get_mut(at)?, |it: &Self| (it.symptom, it.trace.events.len()));
+        // A client's episodes are slow to shrink, so the shortest is the best start.
+        let rank = |it: &Self| ((!self.is_of_client).then_some(it.symptom), it.trace.events.len());
+        let form = forms.get_mut(at)?;
         if has_one_form && !self.trace.is_inferred() && rank(self) < rank(form) {
             **form = self.clone();
         }

@@ -26,7 +26,7 @@ use crate::{
     testbed::{Testbed, Trouble},
 };
 use collection::Collection;
-use findings::{Failed, failures};
+use findings::failures;
 use guide::Guide;
 use std::time::Duration;
 
@@ -137,7 +137,7 @@ fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Res
     // The totals include shrinking, which repeats crashes on purpose.
     findings.bench.shortfall = totals::shortfall(&searched);
     findings.bench.totals.unused_paths = totals::unused_paths(&searched, abilities);
-    findings.shrink_all(Failed::shrink_time_afterwards)
+    findings.shrink_all(|failed| failed.shrink_time_afterwards(time))
 }
 
 impl Runner<'_> {
