@@ -199,11 +199,15 @@ fn no_bug_explains_a_violation_on_another_key() {
                     json!([{"op": "Put", "start_ts": 2, "commit_ts": 3, "value": "T1.1"}]);
             }
             let before = recording.unexplained();
+            let recording_shows = symptoms(&recording);
             recording.violate(symptom, "e");
             let (reports, case) = (recording.reports(), format!("{}, {symptom:?}", bug.name));
             assert!(!before.contains(&symptom), "{case}");
             assert!(reports.contains(&(symptom.name().into(), None)), "{case}: {reports:?}");
-            assert!(reports.iter().any(|it| it.1.as_deref() == Some(bug.name)), "{case}");
+            // A trace has only one anomaly.
+            let is_replaced = symptom == Anomaly && recording_shows == [Anomaly];
+            let is_kept = reports.iter().any(|it| it.1.as_deref() == Some(bug.name));
+            assert_eq!(is_kept, !is_replaced, "{case}");
         }
     }
 }
@@ -354,9 +358,38 @@ fn a_symptom_without_its_cause_is_not_known() {
     };
     for bug in KNOWN_BUGS.iter().filter(|bug| !is_seen_in_events(bug.name)) {
         let mut recording = Recording::of(bug.name);
-        recording.0["trace"]["events"] = json!([]);
+        if bug.name.starts_with("tikv-client-unseen") {
+            recording.0["episode"]["clients"][0]["statements"][0]["op"] = "read".into();
+        } else {
+            recording.0["trace"]["events"] = json!([]);
+        }
         let reports = recording.reports();
         assert!(!reports.is_empty() && reports.iter().all(|it| it.1.is_none()), "{}", bug.name);
+    }
+}
+
+#[test]
+fn a_bug_of_a_library_is_new_in_another_client() {
+    for bug in KNOWN_BUGS {
+        let mut recording = Recording::of(bug.name);
+        if recording.finding().trace.library.is_none() {
+            continue;
+        }
+        for other in [json!("another"), Value::Null] {
+            recording.0["trace"]["library"] = other;
+            assert_eq!(recording.unexplained(), symptoms(&recording), "{}", bug.name);
+        }
+    }
+}
+
+#[test]
+fn a_false_failure_is_new_if_a_store_rejected_the_commit() {
+    for bug in ["client-go-commit-abort", "client-go-stale-commit", "tikv-client-failed-commit"] {
+        let mut recording = Recording::of(bug);
+        let retry = call_of(&mut recording, "Commit");
+        retry["fate"] = "delivered".into();
+        retry["response"] = json!({"errors": [{"name": "TxnLockNotFound", "ts": {}}]});
+        assert!(recording.unexplained().contains(&FailedCommit), "{bug}");
     }
 }
 

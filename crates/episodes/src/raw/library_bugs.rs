@@ -4,7 +4,7 @@
 //! wrong. It explains only the response that its mechanism gives.
 
 use super::{
-    Call, Flag, Response, Verb,
+    Call, Flag, Format, Response, Verb,
     check::{Symptom, Violation},
     model::{Model, Seen, Version},
 };
@@ -13,11 +13,12 @@ use plan::episodes::{episode::Fate, errors::StoreError};
 type Explains = fn(&Model<'_>, &Call, &Violation) -> bool;
 
 /// The library, the bug and its recogniser.
-const BUGS: [(&str, &str, Explains); 7] = [
+const BUGS: [(&str, &str, Explains); 8] = [
     ("client-go", "client-go-raw-batch-get", takes_error_for_absence),
     ("client-go", "client-go-raw-scan", takes_error_for_pair),
     ("client-go", "client-go-repeats-writes", sees_repeated_cas),
     ("tikv-client", "tikv-client-scan-error", takes_error_for_pair),
+    ("tikv-client", "tikv-client-scan-error", panics_at_error_pair),
     ("tikv-client", "tikv-client-repeats-writes", sees_repeated_cas),
     ("tikv-client", "tikv-client-unsent-batch", misses_unsent_batch),
     ("tikv-client", "tikv-client-scans", scans_regions_wrongly),
@@ -46,6 +47,14 @@ fn takes_error_for_pair(_: &Model<'_>, read: &Call, _: &Violation) -> bool {
     read.verb == Verb::Scan
         && has_general_failure(read)
         && matches!(&read.response, Response::Foreign(key) if key.is_empty())
+}
+
+/// Under API V2, the empty key lacks the prefix that the crate strips from every key.
+fn panics_at_error_pair(model: &Model<'_>, read: &Call, violation: &Violation) -> bool {
+    read.verb == Verb::Scan
+        && has_general_failure(read)
+        && model.sequence.setup.format == Format::V2
+        && violation.symptom == Symptom::ClientCrash
 }
 
 /// The retry of a CAS found the value of its first copy. That value stays until the next write.
@@ -79,7 +88,7 @@ fn misses_unsent_batch(model: &Model<'_>, read: &Call, violation: &Violation) ->
     all[certain..].iter().any(|version| version.admits(read, seen))
 }
 
-/// A scan without an end stops after one region, and a reverse one takes them in ascending order.
+/// A scan without an end stops after one region, and a reverse one begins in the lowest region.
 fn scans_regions_wrongly(model: &Model<'_>, read: &Call, violation: &Violation) -> bool {
     let step = read.arguments(model.sequence);
     let divides = |call: &Call| {
@@ -91,6 +100,9 @@ fn scans_regions_wrongly(model: &Model<'_>, read: &Call, violation: &Violation) 
     };
     read.verb == Verb::Scan
         && (step.has(Flag::Open) || step.has(Flag::Reverse))
-        && matches!(violation.symptom, Symptom::MissingValue | Symptom::Malformed)
+        && matches!(
+            violation.symptom,
+            Symptom::MissingValue | Symptom::Malformed | Symptom::Unreadable
+        )
         && model.trace.calls.iter().any(divides)
 }

@@ -172,6 +172,11 @@ impl Scheduler<'_> {
         self.episode.index = index;
         for _ in 0..EXPIRIES_MAX {
             self.take_turn(client)?;
+            // A library may wait for a lock although it was not asked to.
+            if !self.state.running.is_empty() {
+                self.receive_all(true)?;
+                self.take_turn(client)?;
+            }
         }
         self.give_up(client);
         Ok(client)

@@ -11,7 +11,7 @@ fn recorded() -> Vec<(String, RawFinding)> {
         (name, finding)
     };
     let all: Vec<_> = files.expect("a directory").flatten().map(read).collect();
-    assert_eq!(all.len(), 12);
+    assert_eq!(all.len(), 19);
     all
 }
 
@@ -55,9 +55,22 @@ fn the_same_violation_without_its_cause_is_new() {
             "deleted-key-ttl" | "key-ttl-panic" => sequence.setup.format = Format::V1Ttl,
             "ingest-tears-batch" => trace.ingestions_us.clear(),
             "raw-cf-panic" => sequence.setup.settings.extend([Setting::NoResolvedTs]),
+            "tikv-client-scans" => replace(Verb::Split, Verb::Compact),
+            _ if trace.library.is_some() => {
+                trace.calls.iter_mut().for_each(|call| call.errors = Errors::default());
+            }
             _ => sequence.keys.first_byte = Some(b'a'),
         }
         assert_eq!(causes(&finding), [None], "{name}");
+    }
+}
+
+#[test]
+fn a_bug_of_a_library_is_new_in_another_client() {
+    for (name, mut finding) in recorded() {
+        if finding.trace.library.replace("another".into()).is_some() {
+            assert_eq!(causes(&finding), [None], "{name}");
+        }
     }
 }
 
