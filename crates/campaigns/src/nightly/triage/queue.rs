@@ -133,6 +133,12 @@ impl Due {
         (!self.is_proof(), self.rows.is_empty(), !is_small, found.severity, worked_ms)
     }
 
+    /// Returns true if a run showed it together with a bug that has had its turn. They may be one
+    /// bug, so unrelated ones come first.
+    fn is_companion(&self, done: &[Triaged]) -> bool {
+        !self.is_proof() && done.iter().any(|result| self.bug.beside.contains_key(&result.identity))
+    }
+
     fn is_done(&self, done: &[Triaged]) -> bool {
         let is_own = |result: &&Triaged| {
             result.key == self.bug.key
@@ -179,7 +185,7 @@ pub fn all(waiting: &[Waiting], results: &Results, targets: &Targets) -> Vec<Due
         }
     }
     all.retain(|due| !due.is_done(&journal.triaged));
-    all.sort_by_cached_key(Due::rank);
+    all.sort_by_cached_key(|due| (due.is_companion(&journal.triaged), due.rank()));
     all
 }
 
@@ -191,7 +197,8 @@ pub fn first(mut all: Vec<Due>, journal: &NightJournal, night_left_ms: u64) -> O
         all.retain(|due| due.row().is_some() && limit_ms >= LIMIT_MS_MIN);
         return all.into_iter().next();
     }
-    let count = all.len();
+    let unrelated = all.iter().filter(|due| !due.is_companion(&journal.triaged)).count();
+    let count = if unrelated > 0 { unrelated } else { all.len() };
     let due = all.into_iter().next()?;
     let least_ms = if due.is_proof() { PROOF_MS } else { SEARCH_MS };
     Some(Due { time: Duration::from_millis(share_ms(left_ms, count, least_ms)), ..due })
@@ -231,18 +238,26 @@ mod tests {
             Record { seconds, measured: None, findings: vec![bug], builds, ..row }
         };
         let [wrong, crash, leak] = [Severity::WrongData, Severity::Crash, Severity::Leak].map(Some);
-        let (_folder, results) = results_of(vec![
+        let mut episodes = failed("episode", 90.0, "episode/a", wrong, false);
+        episodes.findings.extend(failed("", 0.0, "episode/b", wrong, false).findings);
+        let (_folder, mut results) = results_of(vec![
             failed("crash", 1.0, "crash/a", crash, false),
             failed("slow", 60.0, "old-value", wrong, false),
             failed("fast", 5.0, "old-value", wrong, false),
-            failed("episode", 90.0, "episode/a", wrong, false),
+            episodes,
             failed("known", 1.0, "bug", wrong, true),
             failed("leak", 1.0, "leak", leak, false),
             Record { builds: Vec::new(), ..failed("released", 1.0, "no-order", wrong, false) },
         ]);
         let targets = Targets::of(&results.journal.header.settings, &|_| Err(String::new()));
-        let rows = all(&[], &results, &targets).into_iter().filter_map(|due| due.row().cloned());
-        assert_eq!(rows.map(|row| row.label).collect::<Vec<_>>(), ["episode", "fast", "crash"]);
+        let labels = |results: &Results| {
+            let due = all(&[], results, &targets);
+            Vec::from_iter(due.iter().filter_map(|due| Some(due.row()?.label.clone())))
+        };
+        assert_eq!(labels(&results), ["episode", "episode", "fast", "crash"]);
+        let first = all(&[], &results, &targets)[0].first_result();
+        results.journal.triaged.push(first);
+        assert_eq!(labels(&results), ["fast", "crash", "episode"], "its companion can wait");
     }
 
     #[test]
