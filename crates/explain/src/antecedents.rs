@@ -6,7 +6,7 @@
 use crate::{
     Component, Explanation, Happening, Part, Trigger, feed,
     scene::{SECOND_NS, Scene},
-    timeline::{Event, Kind},
+    timeline::{Campaign, Event, Kind},
 };
 use std::collections::BTreeSet;
 
@@ -93,10 +93,14 @@ impl<'a> Antecedents<'a> {
         self.rewrites().is_empty() && self.last(Trigger::Restart).is_none()
     }
 
-    /// Returns true if another store than this one was elected since the write.
-    pub fn has_other_leader(&self, store: u64) -> bool {
-        self.since_write()
-            .any(|(_, event)| event.kind == Kind::Elected && event.store != Some(store))
+    /// Returns true if another store than this one took over since the write. A transfer does not
+    /// count, because it passes the whole log on.
+    pub fn has_failover(&self, store: u64) -> bool {
+        self.since_write().any(|(_, event)| {
+            event.kind == Kind::Elected
+                && event.store != Some(store)
+                && event.campaign != Some(Campaign::Transfer)
+        })
     }
 
     /// Returns true if a store restarted within seconds of the write or of the failure.

@@ -57,7 +57,7 @@ pub(crate) fn has_one_leader(
             by.store == leader.store && by.role == Some(Role::Leader) && !by.inferred
         })
     }) && failure.trigger().is_none()
-        && !antecedents.has_other_leader(leader.store)
+        && !antecedents.has_failover(leader.store)
         && !has_divergence(scene)
 }
 
