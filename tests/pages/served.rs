@@ -207,7 +207,10 @@ fn the_list_is_filtered_and_sorted_and_follows_the_folder() {
     browser.wait_for("!!window.drawn && window.drawn.length === 2");
     let text = browser.evaluate("document.querySelector('.comparison').innerText");
     let text = text.as_str().expect("text");
-    assert!(text.contains("Operations: get") && text.contains("Invalid keys"), "{text}");
+    assert!(
+        text.contains("Operations with the load: get") && text.contains("Invalid keys"),
+        "{text}"
+    );
     axe::assert_accessible(&mut browser, "two runs");
     look_at(&mut browser, "compare", 400, &home);
     // The compared charts begin at the same place, have the same height, and the same scales.
