@@ -6,14 +6,12 @@
 
 use super::rpc_tracer::{Channels, RpcLog, RpcTracer};
 use parking_lot::Mutex;
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 use tokio::runtime::{Builder, Handle};
 use tracing::{Dispatch, dispatcher};
 
 /// Further concurrent calls run on their caller's runtime, and record no store.
 const LANES_MAX: usize = 256;
-/// A call that its caller has given up keeps its lane until it ends, or for this long.
-const CALL_MAX: Duration = Duration::from_secs(600);
 
 static POOL: Mutex<Pool> = Mutex::new(Pool { idle: Vec::new(), started: 0 });
 
@@ -28,20 +26,19 @@ struct Lane {
 }
 
 /// Runs a call, and adds its RPCs to a log. The call goes on if this future is dropped, as the
-/// crate's own tasks do. Returns `None` if it never ends.
+/// crate's own tasks do, and keeps its lane until it ends.
 pub(super) async fn run<T: Send + 'static>(
     call: impl Future<Output = T> + Send + 'static,
     channels: &Arc<Channels>,
     log: &Arc<RpcLog>,
-) -> Option<T> {
-    let Some(lane) = Lane::take() else { return Some(call.await) };
+) -> T {
+    let Some(lane) = Lane::take() else { return call.await };
     lane.tracer.begin_call(channels.clone(), log.clone());
     let runtime = lane.runtime.clone();
     let task = runtime.spawn(async move {
-        // A call that is cut off may leave tasks behind, so its lane is not used again.
-        let result = tokio::time::timeout(CALL_MAX, call).await.ok()?;
+        let result = call.await;
         POOL.lock().idle.push(lane);
-        Some(result)
+        result
     });
     match task.await {
         Ok(result) => result,

@@ -157,7 +157,7 @@ impl TikvClient {
         let begun = Instant::now();
         let rpcs = Arc::default();
         let result = timeout_at(deadline, self.call(&handles, request, &rpcs)).await;
-        let result = result.ok().flatten().unwrap_or_else(|| {
+        let result = result.unwrap_or_else(|_| {
             let line = format!("no response within {} ms", timeout.as_millis());
             Err(ClientError::new(Cause::Deadline, line))
         });
@@ -183,10 +183,10 @@ impl TikvClient {
         handles: &Arc<Handles>,
         request: &Operation,
         rpcs: &Arc<RpcLog>,
-    ) -> Option<Result<Answer, ClientError>> {
+    ) -> Result<Answer, ClientError> {
         // Its repeated writes give wrong responses for which no store is to blame.
         if self.options.as_shipped {
-            return Some(call(handles, request).await);
+            return call(handles, request).await;
         }
         let own_handles = handles.clone();
         let request = request.clone();

@@ -21,7 +21,10 @@ impl InternalsFinder {
         let comparison = event.observed(&FaultStep::ReplicaComparison);
         if let Some(mut comparison) = comparison.and_then(|it| it.get(field::COMPARISON)) {
             comparison.not_compared.iter_mut().for_each(|it| it.reason = quoted(&it.reason));
-            self.comparison.get_or_insert_default().add(comparison);
+            let whole = self.comparison.get_or_insert_default();
+            whole.before_catching_up.append(&mut comparison.before_catching_up);
+            whole.before_catching_up.truncate(ReplicaComparison::BEFORE_CATCHING_UP_MAX);
+            whole.add(comparison);
         }
         let activity = event.observed(&FaultStep::ServerActivity);
         if let Some(ServerActivity { stress, counts }) =
