@@ -47,7 +47,7 @@ fn a_stale_read_leads_to_the_paused_leader() {
 #[ignore = "needs Chromium and npm"]
 fn lost_keys_lead_to_the_snapshot() {
     let mut reader = with_defect("forgetful-snapshot");
-    reader.sees(".verdict", "keys were lost");
+    reader.sees(".verdict", "1 key was lost");
     let (store, allowed) = (opening(&mut reader), reader.fact("Allowed"));
     reader.click("[data-fact='Last write'] a");
     assert_eq!(allowed.split(" or ").next(), Some(&*reader.fact("State after")));
