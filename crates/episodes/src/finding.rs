@@ -257,7 +257,10 @@ impl Finding {
             guarantee: violation.symptom.guarantee().into(),
             sequence: sequence::rows(&self.trace, violation.event),
             read_path: self.read_path(&violation, known).map(|it| it.name().into()),
-            culprit: check::culprit(&self.trace, &violation),
+            culprit: match check::culprit(&self.trace, &violation) {
+                None if known.is_none() => check::by_elimination(&self.trace, &violation),
+                shown => shown,
+            },
             sentence: violation.sentence,
             known: known.map(|bug| bug.name.into()),
             cause: known.map(|bug| bug.cause.into()),

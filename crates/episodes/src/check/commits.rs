@@ -51,8 +51,11 @@ fn of_outcome(trace: &Trace, client: &ClientRecord, versions: &Versions<'_>) -> 
     };
     let (at, mut found) = (first.commit_ts, Vec::new());
     for (key, other) in committed.filter(|(_, it)| it.commit_ts != at) {
-        let sentence =
-            format!("{name} committed {first_key} at {at}, and {key} at {}", other.commit_ts);
+        let sentence = if key == first_key {
+            format!("{name} committed {key} twice, at {at} and at {}", other.commit_ts)
+        } else {
+            format!("{name} committed {first_key} at {at}, and {key} at {}", other.commit_ts)
+        };
         found.push(Symptom::TornCommit.because(on(&[first_key, key]), sentence));
     }
     for (key, value) in writes {

@@ -62,12 +62,7 @@ pub(crate) fn culprit(trace: &Trace, violation: &Violation) -> Option<Culprit> {
         Symptom::ClientCrash => return by(Party::Client, "no response may crash it"),
         _ => {}
     }
-    let mut breaches = unjustified_rollbacks(trace);
-    breaches.extend((0..trace.clients.len()).filter_map(|client| {
-        let reason = unjustified_report(trace, client, violation.symptom)?;
-        let client = &trace.clients[client];
-        Some(Breach { start_ts: client.start_ts, reason: format!("{} {reason}", client.name) })
-    }));
+    let breaches = breaches(trace, violation.symptom);
     let is_concerned = |breach: &&Breach| violation.subject.transactions.contains(&breach.start_ts);
     match breaches.iter().find(is_concerned) {
         Some(breach) => by(Party::Client, &breach.reason),
@@ -75,6 +70,24 @@ pub(crate) fn culprit(trace: &Trace, violation: &Violation) -> Option<Culprit> {
         None if !breaches.is_empty() => None,
         None => of_server(trace, violation),
     }
+}
+
+/// The culprit of a violation that no known bug explains, if the clients were the model. Apart
+/// from those bugs, it follows the protocol.
+pub(crate) fn by_elimination(trace: &Trace, violation: &Violation) -> Option<Culprit> {
+    let is_shown = trace.library.is_none() && breaches(trace, violation.symptom).is_empty();
+    let reason = "the tester's own client did only what its responses justified";
+    is_shown.then(|| Culprit { party: Party::Server, reason: reason.into() })
+}
+
+fn breaches(trace: &Trace, symptom: Symptom) -> Vec<Breach> {
+    let mut breaches = unjustified_rollbacks(trace);
+    breaches.extend((0..trace.clients.len()).filter_map(|client| {
+        let reason = unjustified_report(trace, client, symptom)?;
+        let client = &trace.clients[client];
+        Some(Breach { start_ts: client.start_ts, reason: format!("{} {reason}", client.name) })
+    }));
+    breaches
 }
 
 /// Finds the resolvers that rolled back a transaction although no store had said that it was over.
@@ -133,7 +146,14 @@ fn unjustified_report(trace: &Trace, index: usize, symptom: Symptom) -> Option<S
                 format!("reported a failure, although no response ruled out that its {method} took effect")
             })
         }
-        End::Committed(_) => {
+        End::Committed(told) => {
+            let unheard =
+                own().filter(|call| call.request.has(Flag::OnePc) && call.heard().is_none());
+            let mut responses = unheard.filter_map(|call| call.response.as_ref());
+            if told != 0 && responses.any(|response| ![0, told].contains(&response.ts(Ts::Commit)))
+            {
+                return Some("committed again after a one-phase commit of unknown outcome".into());
+            }
             let is_locked = |key: KeyName| {
                 own().any(|call| locks(call) && call.is_ok() && call.request.on(key).is_some())
             };

@@ -17,8 +17,8 @@ use crate::{
     episode::KeyName,
     trace::{Event, MAX_TS, Method, Record, Trace, named},
 };
-pub(crate) use culprit::culprit;
 pub use culprit::{Culprit, Party};
+pub(crate) use culprit::{by_elimination, culprit};
 pub(crate) use responses::snapshot_ts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! A correct trace, and one alteration of it for each guarantee.
 
-use super::{Party, Symptom, culprit, violations};
+use super::{Party, Symptom, by_elimination, culprit, violations};
 use crate::trace::Trace;
 use serde_json::{Value, json};
 
@@ -235,4 +235,33 @@ fn a_timeout_is_expected_only_under_a_short_deadline() {
     assert_eq!(symptoms(trace.clone()), [Symptom::UnexpectedError]);
     trace["events"][3]["call"]["request"]["flags"] = json!(["deadline"]);
     assert_eq!(symptoms(trace), []);
+}
+
+#[test]
+fn a_client_is_at_fault_for_a_second_timestamp_after_a_one_phase_commit() {
+    let mut trace = correct();
+    let mut first = trace["events"][0].clone();
+    first["call"]["request"]["flags"] = json!(["1pc"]);
+    first["call"]["fate"] = "response-lost".into();
+    first["call"]["response"] = json!({"ts": {"commit_ts": 2}});
+    trace["records"] = json!({"a": [put(1, 2, "x")], "b": [put(1, 2, "y")]});
+    assert_eq!(blamed(trace.clone()), (Symptom::LostCommit, Some(Party::Server)));
+    trace["events"].as_array_mut().expect("events").insert(0, first);
+    assert_eq!(blamed(trace), (Symptom::LostCommit, Some(Party::Client)));
+}
+
+#[test]
+fn only_a_justified_model_leaves_the_server_as_the_culprit() {
+    let party = |trace: &Value| {
+        let trace: Trace = serde_json::from_value(trace.clone()).expect("a trace");
+        by_elimination(&trace, &violations(&trace)[0]).map(|culprit| culprit.party)
+    };
+    let mut trace = correct();
+    trace["records"]["b"] = json!([put(1, 3, "y"), put(0, 2, "w")]);
+    assert_eq!(party(&trace), Some(Party::Server));
+    let mut of_program = trace.clone();
+    of_program["library"] = "client-go".into();
+    assert_eq!(party(&of_program), None);
+    trace["events"][4] = call(1, "ResolveLock", "a", &json!("delivered"), &json!({}));
+    assert_eq!(party(&trace), None);
 }

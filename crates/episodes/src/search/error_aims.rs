@@ -38,7 +38,7 @@ enum Choice {
     One(Mishap),
     /// The second mishap meets the retry.
     Two(Mishap, Mishap),
-    /// It times out, a split divides its keys, and one part then fails.
+    /// It times out, a split divides its keys, and one part may then fail.
     AcrossSplit,
     /// It is executed and its peer is removed, and PD refuses the route for the retry.
     WithoutRoute,
@@ -169,7 +169,7 @@ fn apply(choice: Choice, way: &Way, rng: &mut ChaCha8Rng) -> Option<Episode> {
             send(Fate::ResponseLost),
             Step::Split { key: way.second_key? },
             send(Fate::Delivered),
-            send(Fate::Fails(StoreError::Abort)),
+            send(if rng.random() { Fate::Fails(StoreError::Abort) } else { Fate::Delivered }),
         ]),
         Choice::WithoutRoute => steps.extend([
             Step::PdRefuses { client, call: PdCall::Route, retries: true },

@@ -104,12 +104,14 @@ fn of_episode(run: &Verdict, finding: &Finding) -> Option<Evidence<'static>> {
         finding.subject == Some(Subject::Episode(report.number))
             && finding.sentence == report.sentence
     })?;
+    let triggers = super::episode_causes::triggers(report);
+    let of_trigger = triggers.into_iter().find_map(explain::Trigger::component);
     let component = report.culprit.as_ref().and_then(|culprit| match culprit.party {
         Party::Client => Some(Component::Client),
         Party::ChangeFeed => Some(Component::ChangeFeed),
         // Those can lie in any part of a store.
         Party::Server if report.crash.is_some() || report.read_path.is_some() => None,
-        Party::Server if !report.cluster_steps.is_empty() => None,
+        Party::Server if of_trigger.is_some() => of_trigger,
         Party::Server if report.setup.is_some() => Some(Component::RawRequests),
         Party::Server => Some(Component::Transactions),
     });

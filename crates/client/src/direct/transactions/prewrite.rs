@@ -123,7 +123,11 @@ impl Open {
         let result = loop {
             let response = self.session.ask_batch(keys, &mut tries, || request.clone()).await;
             let Some(response) = response else {
-                if request.try_one_pc && tries.has_failed && !is_client_go {
+                // client-go falls back to two phases, and may then report a wrong timestamp.
+                let is_doubtful =
+                    if is_client_go { tries.is_undetermined } else { tries.has_failed };
+                if request.try_one_pc && is_doubtful {
+                    self.set_may_be_committed(true);
                     let why = "the region was split during a one-phase commit";
                     return Err(ClientError::new(Cause::Undetermined, why));
                 }
