@@ -32,6 +32,7 @@ plans! {
     api_switch_skips_keys
     cached_weak_read
     client_go_commit_abort
+    client_go_one_pc_timestamp
     client_go_pipelined_commit
     client_go_raw_batch_get
     client_go_raw_scan
@@ -89,6 +90,7 @@ plans! {
     tikv_client_gc_loses_commit
     tikv_client_gc_tears_commit
     tikv_client_missing_primary
+    tikv_client_one_pc_timestamp
     tikv_client_repeats_writes
     tikv_client_scan_error
     tikv_client_scans

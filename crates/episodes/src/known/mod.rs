@@ -30,7 +30,7 @@ use crate::{
     episode::Episode,
     trace::Trace,
 };
-use case::Case;
+use case::{Case, Library};
 use findings::known::cause_of;
 use scope::Scope;
 use std::{cell::OnceCell, collections::BTreeSet};
@@ -363,6 +363,18 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         cause: cause_of("tikv-client-unseen-write"),
         symptoms: &[Anomaly],
         scopes: own_writes::locks_past_write,
+    },
+    KnownBug {
+        name: "client-go-one-pc-timestamp",
+        cause: cause_of("client-go-one-pc-timestamp"),
+        symptoms: &[LostCommit, BrokenLock, Anomaly],
+        scopes: |case| own_writes::commits_again(case, Library::ClientGo),
+    },
+    KnownBug {
+        name: "tikv-client-one-pc-timestamp",
+        cause: cause_of("tikv-client-one-pc-timestamp"),
+        symptoms: &[LostCommit, BrokenLock, Anomaly],
+        scopes: |case| own_writes::commits_again(case, Library::TikvClient),
     },
 ];
 

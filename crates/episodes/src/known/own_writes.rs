@@ -1,14 +1,15 @@
-//! Finds the causes of tikv-client's known bugs that lose track of a transaction's own writes.
+//! Finds the causes of the libraries' known bugs that lose track of a transaction's own writes.
 
 use super::{
     case::{Case, Library},
+    locks::done,
     outcomes::torn,
     scope::Scope,
 };
 use crate::{
     episode::{Client, KeyName, Kind, Op, Statement},
     errors::PdCall,
-    trace::{Call, End, Event, Flag, KeyOp, Method},
+    trace::{Call, End, Event, Flag, KeyOp, Method, Ts},
 };
 
 /// The transactions that went on without a request whose region PD did not name.
@@ -45,18 +46,53 @@ pub(super) fn skips_unrouted_request(case: &Case<'_>) -> Vec<Scope> {
     scopes
 }
 
-/// The async commits whose list of keys has one that is only checked, and so never locked.
+/// The transactions that treat a key as locked although it is only checked: an async commit lists
+/// it, and any other tries to commit it.
 pub(super) fn lists_checked_key(case: &Case<'_>) -> Vec<Scope> {
     let (trace, mut scopes) = (case.trace, Vec::new());
     if !case.runs(Library::TikvClient) {
         return scopes;
     }
-    for (since, call) in trace.calls().filter(|(_, call)| call.request.has(Flag::Async)) {
-        let client = &trace.clients[call.client];
-        if call.request.keys.iter().any(|of_key| of_key.op == Some(KeyOp::CheckNotExists)) {
-            let keys =
-                client.writes.keys().chain(call.request.keys.iter().map(|of_key| &of_key.key));
-            scopes.extend(torn(client.start_ts, keys.copied().collect(), since));
+    for check in done(trace, Method::Prewrite) {
+        if check.key.op != Some(KeyOp::CheckNotExists) {
+            continue;
+        }
+        if check.call.request.has(Flag::Async) {
+            let written = trace.clients[check.call.client].writes.keys().copied();
+            scopes.extend(torn(
+                check.start_ts,
+                written.chain([check.key.key]).collect(),
+                check.event,
+            ));
+        }
+        let commits = trace.calls().filter(|(_, call)| {
+            call.request.method == Method::Commit
+                && call.request.is_about(check.start_ts)
+                && call.request.on(check.key.key).is_some()
+                && call.errors().all(|error| error.name == "TxnLockNotFound")
+        });
+        scopes.extend(commits.map(|(event, _)| Scope::Response(event, None)));
+    }
+    scopes
+}
+
+/// The one-phase commits whose client missed the response, and went on with two phases.
+pub(super) fn commits_again(case: &Case<'_>, library: Library) -> Vec<Scope> {
+    let (prewrites, mut scopes) = (done(case.trace, Method::Prewrite), Vec::new());
+    if !case.runs(library) {
+        return scopes;
+    }
+    for first in prewrites.iter().filter(|prewrite| prewrite.call.heard().is_none()) {
+        let (start_ts, key) = (first.start_ts, first.key.key);
+        let commit_ts = first.call.response.as_ref().map_or(0, |response| response.ts(Ts::Commit));
+        let is_committed = case.records(key).any(|record| {
+            record.is_version() && (record.start_ts, record.commit_ts) == (start_ts, commit_ts)
+        });
+        let falls_back = prewrites
+            .iter()
+            .any(|retry| retry.is_like(first) && !retry.call.request.has(Flag::OnePc));
+        if is_committed && falls_back {
+            scopes.push(Scope::Outcome { start_ts, key });
         }
     }
     scopes
@@ -93,6 +129,6 @@ fn with_statements(
         let all = &client.statements;
         (0..all.len()).any(|at| all[..at].iter().any(|earlier| is_pair(client, earlier, &all[at])))
     };
-    let clients = case.episode.earlier.iter().chain(&case.episode.clients).zip(&case.trace.clients);
+    let clients = case.episode.clients.iter().chain(&case.episode.earlier).zip(&case.trace.clients);
     clients.filter(|(client, _)| has_pair(client)).map(|(_, record)| record.start_ts).collect()
 }

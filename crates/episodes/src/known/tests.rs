@@ -204,8 +204,15 @@ fn no_bug_explains_a_violation_on_another_key() {
             let (reports, case) = (recording.reports(), format!("{}, {symptom:?}", bug.name));
             assert!(!before.contains(&symptom), "{case}");
             assert!(reports.contains(&(symptom.name().into(), None)), "{case}: {reports:?}");
-            // A trace has only one anomaly.
-            let is_replaced = symptom == Anomaly && recording_shows == [Anomaly];
+            let is_replaced = match symptom {
+                // A trace has only one anomaly.
+                Anomaly => recording_shows == [Anomaly],
+                // The added client dies, and is taken for the last resolver.
+                TornCommit | SafeTsTooNew => {
+                    recording_shows.iter().all(|shown| *shown == UnresolvableLock)
+                }
+                _ => false,
+            };
             let is_kept = reports.iter().any(|it| it.1.as_deref() == Some(bug.name));
             assert_eq!(is_kept, !is_replaced, "{case}");
         }

@@ -177,4 +177,14 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ),
     ("tikv-client-unseen-insert", Reading, Defaults("an insert before a scan")),
     ("tikv-client-unseen-write", Reading, NotCounted("Upstream may consider it intended")),
+    (
+        "client-go-one-pc-timestamp",
+        Search,
+        Defaults("one-phase commit, a lost response and a split"),
+    ),
+    (
+        "tikv-client-one-pc-timestamp",
+        Reading,
+        Defaults("one-phase commit, a lost response and a split"),
+    ),
 ];

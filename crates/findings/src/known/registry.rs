@@ -1024,6 +1024,26 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         matcher: TRACED,
         ..BLANK
     },
+    KnownBug {
+        name: "client-go-one-pc-timestamp",
+        meaning: "A one-phase commit reports a wrong commit timestamp after a split",
+        cause: "It falls back to two phases, although the first copy of its prewrite may have \
+                committed",
+        severity: WrongData,
+        affected: all_of("client-go"),
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "tikv-client-one-pc-timestamp",
+        meaning: "A one-phase commit reports a wrong commit timestamp after a split",
+        cause: "It falls back to two phases, although the first copy of its prewrite may have \
+                committed",
+        severity: WrongData,
+        affected: all_of("tikv-client 0.4.0"),
+        matcher: TRACED,
+        ..BLANK
+    },
 ];
 
 /// Returns the cause of a registered bug. In a constant, an unknown name fails the build.
