@@ -85,6 +85,17 @@ fn only_errors(episode: &Episode, add: &mut dyn FnMut(Edit<'_>)) {
             !matches!(step, Step::Timestamp { .. } | Step::Send { fate: Fate::Delivered, .. })
         });
     });
+    // In one region, one request does the work of several.
+    add(&|it| {
+        it.regions.fill(0);
+        it.steps.dedup_by(|later, earlier| match (&*later, &*earlier) {
+            (
+                Step::Send { client, request, fate: Fate::Delivered, .. },
+                Step::Send { client: sender, request: sent, fate: Fate::Delivered, .. },
+            ) => client == sender && request == sent,
+            _ => false,
+        });
+    });
     // GC is the resolver with the fewest requests.
     if let Step::Send { client, request, .. } = episode.steps[last]
         && request.resolves()
