@@ -138,9 +138,7 @@ impl Found {
         let is_declared =
             finding.known.as_ref().is_some_and(|name| findings::known::named(name).is_none());
         let end_ns = judged.ended_ns.unwrap_or_default();
-        let explained = judged.explained();
-        let of_episode = || explained.iter().find(|all| all.findings.contains(&finding.identity));
-        let lead = example.as_ref().or_else(of_episode).map(Lead::of);
+        let lead = example.as_ref().map(Lead::of).or_else(|| lead_of_episode(finding, judged));
         Self {
             identity: name.unwrap_or(&finding.identity).clone(),
             title: title.unwrap_or_else(|| finding.name.clone()),
@@ -162,6 +160,19 @@ impl Found {
             ),
         }
     }
+}
+
+/// The crash of an episode is also a crash of its run, whose explanation knows the source file.
+fn lead_of_episode(finding: &Finding, judged: &Verdict) -> Option<Lead> {
+    let explained = judged.explained();
+    let with = |identity: &str| explained.iter().find(|own| own.findings.contains(identity));
+    let mut lead = Lead::of(with(&finding.identity)?);
+    if let Some(signature) = finding.detail()
+        && let Some(crash) = with(&format!("{}/{signature}", Kind::Crash.id()))
+    {
+        lead.component = lead.component.or(crash.component);
+    }
+    Some(lead)
 }
 
 fn example_lines(

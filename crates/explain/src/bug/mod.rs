@@ -71,12 +71,9 @@ impl Shrunk {
 }
 
 impl Diagnosis {
-    /// `passed` has the events that the faults of each passing run were meant to cause.
-    pub fn of(failed: &Failures, passed: &[&BTreeSet<Trigger>], shrunk: Option<&Shrunk>) -> Self {
-        let mut failures = failed.clone();
-        if let Some(lead) = shrunk.and_then(|shrunk| shrunk.lead.as_ref()) {
-            failures.add(lead);
-        }
+    /// `failures` includes the run of the reproducer. `passed` has the events that the faults of each
+    /// passing run were meant to cause.
+    pub fn of(failures: Failures, passed: &[&BTreeSet<Trigger>], shrunk: Option<&Shrunk>) -> Self {
         let mut shared = failures.shared();
         shared.retain(|trigger| shrunk.is_none_or(|shrunk| shrunk.has(*trigger)));
         let evidence = Evidence { failures, shared, shrunk };
@@ -168,6 +165,10 @@ impl Evidence<'_> {
             grounds.push(format!("{with} of {all} had a fault that causes {trigger}"));
         }
         match self.shrunk {
+            Some(shrunk) if shrunk.faults == 0 && trigger.is_some() => {
+                grounds
+                    .push("the server settings of its reproducer cause one without faults".into());
+            }
             Some(shrunk) if shrunk.faults == 0 => {
                 grounds.push("its reproducer has no faults".into())
             }

@@ -19,7 +19,7 @@ pub fn of(component: &str, location: Option<&str>, message: &str) -> String {
     let path = location.map(|location| format!(" {}", path::in_repository(location)));
     let words = match message.rsplit_once(IN_SHORT) {
         Some((_, words)) => words.to_owned(),
-        None => words(message),
+        None => words(message.trim_end_matches('…')),
     };
     format!("{component}{}: {words}", path.unwrap_or_default())
 }
@@ -35,8 +35,11 @@ pub fn of_quote(quote: &str) -> String {
 /// list, these follow, so that the length of its data does not change the signature.
 pub fn shortened(message: &str, length_max: usize) -> String {
     let start: String = message.chars().take(length_max).collect();
+    if start.len() == message.len() {
+        return start;
+    }
     let whole = words(message);
-    if words(&start) == whole { start } else { format!("{start}{IN_SHORT}{whole}") }
+    if words(&start) == whole { start + "…" } else { format!("{start}{IN_SHORT}{whole}") }
 }
 
 /// Splits a quote into its message and its location.

@@ -168,7 +168,7 @@ fn a_list_that_is_cut_off_keeps_the_words_after_it() {
         of("tikv", Some("src/a.rs:1"), &shortened(&message, 600))
     };
     assert_eq!([1, 500].map(signature), ["tikv src/a.rs: peers are gone"; 2]);
-    assert_eq!(shortened("bad key 7A7A7A7A", 12), "bad key 7A7A");
+    assert_eq!(shortened("bad key 7A7A7A7A", 12), "bad key 7A7A…");
 }
 
 #[test]

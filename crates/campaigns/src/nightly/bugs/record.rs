@@ -15,7 +15,7 @@ use crate::{
     ledger::Found,
     nightly::{
         targets::Origin,
-        triage::{Search, StoredPlan, Triaged},
+        triage::{self, Search, StoredPlan, Triaged},
     },
     statistics::{FAILURES, Runs},
 };
@@ -197,12 +197,21 @@ impl Bug {
 
     /// Returns what the search for its reproducer has shown.
     pub(crate) fn shrunk(&self) -> Option<&Shrunk> {
-        self.reproducer.as_ref()?.triage.as_ref()?.result.reproducer.as_ref()?.shrunk.as_ref()
+        self.last_reproduced()?.shrunk.as_ref()
+    }
+
+    fn last_reproduced(&self) -> Option<&triage::Reproducer> {
+        self.reproducer.as_ref()?.triage.as_ref()?.result.reproducer.as_ref()
     }
 
     /// Compares its failures with its reproducer, and with the triggers of runs that passed.
     pub(crate) fn diagnosis(&self, passed: &[&BTreeSet<Trigger>]) -> Diagnosis {
-        Diagnosis::of(&self.shown.failures, passed, self.shrunk())
+        let mut failures = self.shown.failures.clone();
+        if let Some(lead) = self.last_reproduced().and_then(|own| own.found.as_ref()?.lead.as_ref())
+        {
+            failures.add(lead);
+        }
+        Diagnosis::of(failures, passed, self.shrunk())
     }
 
     /// Returns true if the explanation of a failure blames an event that the reproducer lacks.

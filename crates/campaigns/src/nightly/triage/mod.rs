@@ -16,9 +16,7 @@ mod result;
 
 pub use plans::{Search, StoredPlan, adopt_search, remove_unused_searches};
 pub use queue::{Due, LIMIT_MS_MIN};
-#[cfg(test)]
-pub use result::Reproducer;
-pub use result::{Line, Triaged};
+pub use result::{Line, Reproducer, Triaged};
 
 use super::{
     bugs::{Bug, Bugs, TestedBuild},

@@ -157,7 +157,8 @@ impl Triaged {
         let mut lines = Vec::new();
         let mut add = |label, text| lines.push(Line { label, text });
         if let Some(it) = &self.reproducer {
-            let is_renamed = !it.shows.is_empty() && !it.shows.contains(&self.title);
+            let has_title = it.found.as_ref().is_some_and(|found| found.title == self.title);
+            let is_renamed = !has_title && !it.shows.is_empty() && !it.shows.contains(&self.title);
             let name = if is_renamed {
                 format!(", the last time with {}", it.shows)
             } else {
