@@ -26,7 +26,9 @@ import (
 )
 
 const (
-	keys, waiters = 2, 24
+	keys, waiters = 4, 48
+	// Waits expire around the default of pessimistic-txn.wake-up-delay-duration, which is 20 ms.
+	waitMsMax = 30
 	// A request that has no response after this time hangs.
 	patience = 15 * time.Second
 )
@@ -34,7 +36,6 @@ const (
 var (
 	pd       = flag.String("pd", "127.0.0.1:2379", "the address of PD")
 	duration = flag.Duration("time", 5*time.Minute, "how long to try")
-	delay    = flag.Duration("delay", 20*time.Millisecond, "the store's pessimistic-txn.wake-up-delay-duration; 1ms shows the bug sooner")
 	control  = flag.Bool("control", false, "do without fair locking")
 
 	ctx      = context.Background()
@@ -72,7 +73,7 @@ func main() {
 func lockAndRelease(key []byte, ts uint64) {
 	request := &pb.PessimisticLockRequest{
 		Context: route, Mutations: []*pb.Mutation{{Op: pb.Op_PessimisticLock, Key: key}}, PrimaryLock: key,
-		StartVersion: ts, ForUpdateTs: ts, LockTtl: 20_000, IsFirstLock: true, WaitTimeout: 2*delay.Milliseconds() + rand.Int64N(8),
+		StartVersion: ts, ForUpdateTs: ts, LockTtl: 20_000, IsFirstLock: true, WaitTimeout: 1 + rand.Int64N(waitMsMax),
 	}
 	if !*control && rand.IntN(2) == 0 {
 		request.WakeUpMode = pb.PessimisticLockWakeUpMode_WakeUpModeForceLock
@@ -83,8 +84,6 @@ func lockAndRelease(key []byte, ts uint64) {
 	judge(err)
 	require(locked.RegionError == nil, locked)
 	if len(locked.Errors) == 0 {
-		// A fair waiter that is woken after the delay meets this lock, and is queued again.
-		time.Sleep(*delay)
 		_, err = store.KVPessimisticRollback(limited, &pb.PessimisticRollbackRequest{
 			Context: route, Keys: [][]byte{key}, StartVersion: ts, ForUpdateTs: ts,
 		})
