@@ -14,7 +14,7 @@ pub(crate) struct Checksum {
     pub region: u64,
     /// The index in the Raft log at which all replicas computed it.
     pub index: u64,
-    /// When the first replica applied that index, if another store than this one logged it.
+    /// When the first replica applied that index, if another store than this one logged it too.
     pub begun_ns: Option<u64>,
     /// The two checksums in the words of the panic, if they differ.
     pub mismatch: Option<String>,
@@ -23,18 +23,18 @@ pub(crate) struct Checksum {
 impl Checksum {
     /// Takes the results out of facts that are in order of time. Only the crashes remain.
     pub fn take_all(facts: &mut Vec<Fact>) -> Vec<Self> {
-        let mut first_applied = BTreeMap::new();
+        let mut applied: BTreeMap<_, Vec<(Option<u64>, u64)>> = BTreeMap::new();
         for fact in facts.iter() {
             if let What::BeganCheck { index } = fact.what {
-                first_applied.entry((fact.region, index)).or_insert((fact.store, fact.run_ns()));
+                applied.entry((fact.region, index)).or_default().push((fact.store, fact.run_ns()));
             }
         }
         let mut all: Vec<Self> = facts.iter().filter_map(Self::of).collect();
         for result in &mut all {
-            if let Some((store, at_ns)) = first_applied.get(&(Some(result.region), result.index))
-                && *store != Some(result.store)
+            if let Some(times) = applied.get(&(Some(result.region), result.index))
+                && times.iter().any(|(store, _)| *store != Some(result.store))
             {
-                result.begun_ns = Some(*at_ns);
+                result.begun_ns = times.first().map(|(_, at_ns)| *at_ns);
             }
         }
         facts.retain(|it| !matches!(it.what, What::BeganCheck { .. } | What::PassedCheck { .. }));
