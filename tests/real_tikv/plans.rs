@@ -12,6 +12,8 @@ const ELSEWHERE: [&str; 3] = ["feed-lock-panic", "flashback-stays-closed", "leas
 const RARE: &str = "pool-resize-deadlock";
 /// PD's master has removed this plan's scheduler, so the plan tests nothing there.
 const REMOVED: &str = "pd-resets-split-bucket";
+/// This plan shows only the form of its bug in which a store rejects the scan.
+const REJECTED: &str = "tikv-client-scans";
 
 /// Defines `HERE`, and a test for each plan.
 macro_rules! plans {
@@ -146,6 +148,7 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
         assert_eq!(names.any(|it| it == bug.name), is_affected, "registered for {}", bug.affected);
         assert_eq!(findings.iter().find(|it| it.is_new_failure()), None);
         let expected = match bug.severity {
+            _ if plan == REJECTED => 3,
             Severity::WrongData if is_affected => 1,
             Severity::Crash | Severity::Stall if is_affected => 3,
             _ if plan == REMOVED => 2,

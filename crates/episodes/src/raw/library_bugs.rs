@@ -88,7 +88,7 @@ fn misses_unsent_batch(model: &Model<'_>, read: &Call, violation: &Violation) ->
     all[certain..].iter().any(|version| version.admits(read, seen))
 }
 
-/// A scan without an end stops after one region, and a reverse one begins in the lowest region.
+/// A reverse scan over several regions begins in the lowest one.
 fn scans_regions_wrongly(model: &Model<'_>, read: &Call, violation: &Violation) -> bool {
     let step = read.arguments(model.sequence);
     let divides = |call: &Call| {
@@ -96,10 +96,10 @@ fn scans_regions_wrongly(model: &Model<'_>, read: &Call, violation: &Violation) 
         call.verb == Verb::Split
             && call.step < read.step
             && read.keys.start < key
-            && (key < read.keys.end || step.has(Flag::Open))
+            && key < read.keys.end
     };
     read.verb == Verb::Scan
-        && (step.has(Flag::Open) || step.has(Flag::Reverse))
+        && step.has(Flag::Reverse)
         && matches!(
             violation.symptom,
             Symptom::MissingValue | Symptom::Malformed | Symptom::Unreadable
