@@ -128,17 +128,25 @@ impl Peer {
         mut request: StoreRequest,
         shared: &mut Shared,
     ) {
-        if let StoreRequest::ResolveLock(resolve) = &mut request
-            && resolve.keys.is_empty()
-        {
-            // Only now it is known which keys it needs.
-            resolve.keys = self.locked_by(resolve);
-            if !resolve.keys.is_empty() {
-                self.release(id);
-                self.take_up_command(id, request, shared);
-                self.transactions.has_news = true;
-                return;
+        // A request without keys is for the whole region. Only now is it known which it needs.
+        let has_found_keys = match &mut request {
+            StoreRequest::ResolveLock(resolve) if resolve.keys.is_empty() => {
+                resolve.keys = self.locked_by(resolve);
+                !resolve.keys.is_empty()
             }
+            StoreRequest::PessimisticRollback(rollback) if rollback.keys.is_empty() => {
+                let start_version = rollback.start_version;
+                let resolve = kv::ResolveLockRequest { start_version, ..Default::default() };
+                rollback.keys = self.locked_by(&resolve);
+                !rollback.keys.is_empty()
+            }
+            _ => false,
+        };
+        if has_found_keys {
+            self.release(id);
+            self.take_up_command(id, request, shared);
+            self.transactions.has_news = true;
+            return;
         }
         let is_quick = matches!(&request, StoreRequest::Prewrite(prewrite)
             if prewrite.use_async_commit || prewrite.try_one_pc);
