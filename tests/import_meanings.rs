@@ -313,7 +313,11 @@ fn explanations_show_what_the_file_has() {
         ("stale-in-a-partition", 1, "the nemesis ran start ([:isolated"),
         ("stale-list", 1, "T2 saw :k = [1] and missed 2"),
         ("read-of-the-future", 1, "client 0 ├ T1: read :p → 5 ┤ ✗"),
-        ("number-for-string", 1, r#"read 12, but no client wrote that value; client 0 wrote "12""#),
+        (
+            "number-for-string",
+            1,
+            r#"read 12, but no client wrote that value to this key; client 0 wrote "12""#,
+        ),
         ("write-skew", 0, "write skew (G2-item) occurred, which is allowed"),
     ] {
         let text = corpus(&format!("explained/{name}.edn"));

@@ -17,7 +17,6 @@ struct Truth {
     trigger: &'static str,
 }
 
-#[expect(clippy::match_same_arms, reason = "a table")]
 fn truth(defect: Defect) -> Truth {
     let [names, components, trigger] = match defect {
         Defect::StaleRead | Defect::LongLease | Defect::StaleCas => [CAUTIOUS, "lease-reads", ""],

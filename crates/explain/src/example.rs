@@ -222,7 +222,7 @@ fn garbage(incident: &Incident<'_>, found: &str) -> String {
         Some(client) => format!("; client {client} wrote {value}, which is of another type"),
         None => format!("; the initial value {value} is of another type"),
     });
-    format!("no client wrote that value{}", hint.unwrap_or_default())
+    format!("no client wrote that value to this key{}", hint.unwrap_or_default())
 }
 
 fn replaced(scene: &Scene<'_>, incident: &Incident<'_>, write: &Access) -> String {

@@ -267,8 +267,8 @@ impl<'a> Group<'a> {
         let is_loss = lacked.main().is_loss();
         let has_cause = self.is_unreplicated() || self.tally.rewrites().next().is_some();
         let losses = Losses::of(scene, &lacked.losses(), has_cause);
-        let is_lost = |incident: &Incident<'a>| losses.includes(scene, incident);
-        let named = Names::with_losses(&self.incidents, self.older_states(), is_lost);
+        let stays_missing = |incident: &Incident<'a>| losses.includes(scene, incident);
+        let named = Names::with_losses(&self.incidents, self.older_states(), stays_missing);
         let symptom = named.main();
         let main = named.incidents(symptom).iter().copied();
         // The example is an early response that shows both the symptom and its circumstance.

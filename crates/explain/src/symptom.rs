@@ -321,8 +321,8 @@ impl Symptom {
             Self::ScanMiss => return format!("{keys} {were} missing from scans"),
             Self::Unordered => return format!("{keys} {were} not linearizable"),
             Self::Garbage => [
-                "a read returned a value that no client wrote",
-                "reads returned values that no client wrote",
+                "a read returned a value that was never written to its key",
+                "reads returned unwritten values",
             ],
             Self::Future => [
                 "a value was read before it was written",

@@ -111,7 +111,8 @@ mod tests {
             ..Clue::default()
         };
         let all = on_processes(&round, Some(&clue), 1);
-        let names = |at: usize| Vec::from_iter(all[at].plan.faults.iter().map(|it| it.fault.name));
+        let names =
+            |at: usize| all[at].plan.faults.iter().map(|it| it.fault.name).collect::<Vec<_>>();
         assert_eq!(names(0), ["kill-one"; 3]);
         assert!(names(1).len() <= 3 && names(1).iter().any(|it| it.starts_with("kill")));
         assert!(names(2).is_empty() && names(3).is_empty());

@@ -44,7 +44,7 @@ struct Head {
 }
 
 enum Library {
-    Raw(Handles),
+    Raw(Box<Handles>),
     Transactional(Box<Transactions>),
 }
 
@@ -128,7 +128,7 @@ impl Library {
         if handshake.protocol == 1 {
             let client = RawClient::new_with_config(handshake.pd.clone(), config).await?;
             let client = if handshake.atomic { client.with_atomic_for_cas() } else { client };
-            return Ok(Self::Raw(Handles::as_shipped(client)));
+            return Ok(Self::Raw(Box::new(Handles::as_shipped(client))));
         }
         let client = TransactionClient::new_with_config(handshake.pd.clone(), config).await?;
         Ok(Self::Transactional(Box::new(Transactions::new(client))))

@@ -146,7 +146,7 @@ async fn execute_one(open: &mut Transaction, statement: &Statement) -> Result<Op
     let Statement(name, Text(key), argument) = statement;
     let key = key.clone();
     let malformed = |error: serde_json::Error| Error::StringError(error.to_string());
-    let value = || serde_json::from_value::<Text>(argument.clone()).map_err(malformed);
+    let value = || serde_json::from_value::<Text>(argument.clone());
     match name.as_str() {
         "r" => return Ok(Some(json!(open.get(key).await?.map(Text)))),
         "r-locked" => return Ok(Some(json!(open.get_for_update(key).await?.map(Text)))),
@@ -154,8 +154,8 @@ async fn execute_one(open: &mut Transaction, statement: &Statement) -> Result<Op
             let within = serde_json::from_value(argument.clone()).map_err(malformed)?;
             return scan(open, key, within).await.map(Some);
         }
-        "w" => open.put(key, value()?.0).await?,
-        "insert" => open.insert(key, value()?.0).await?,
+        "w" => open.put(key, value().map_err(malformed)?.0).await?,
+        "insert" => open.insert(key, value().map_err(malformed)?.0).await?,
         "delete" => open.delete(key).await?,
         "lock" => open.lock_keys([key]).await?,
         // The crate checks a key that was inserted and then deleted.

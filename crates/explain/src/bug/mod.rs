@@ -170,7 +170,7 @@ impl Evidence<'_> {
                     .push("the server settings of its reproducer cause one without faults".into());
             }
             Some(shrunk) if shrunk.faults == 0 => {
-                grounds.push("its reproducer has no faults".into())
+                grounds.push("its reproducer has no faults".into());
             }
             Some(shrunk) if shrunk.needs_faults() => {
                 let aims: Vec<_> = shrunk.aims.iter().map(ToString::to_string).collect();

@@ -146,8 +146,11 @@ pub(crate) fn add(
     gathered.transactions.is_cut = gathered.is_cut;
     gathered.transactions.is_two_phase = is_two_phase(header);
     gathered.transactions.has_initial_value = input.judging.initial.is_some();
-    gathered.transactions.missing_commits =
-        run.transaction_evidence.iter().flat_map(|evidence| evidence.missing_commits()).collect();
+    gathered.transactions.missing_commits = run
+        .transaction_evidence
+        .iter()
+        .flat_map(crate::measurements::transaction_evidence::Evidence::missing_commits)
+        .collect();
     let history = whole.unwrap_or_default();
     let files = run_of(input.path);
     let (traces, timeline) =

@@ -82,7 +82,7 @@ impl<'a> Inspection<'a> {
             if !down.is_empty() {
                 self.session.note_ended();
                 cluster.stop_consistency_checks().await;
-                let stores = Vec::from_iter(down.iter().copied());
+                let stores: Vec<_> = down.iter().copied().collect();
                 let can_pause = stage.plan.config.target.capabilities().has_dedicated_tikv();
                 failure = if is_raw && can_pause && restarted.is_empty() {
                     let read = CrashedCopy::restart_and_read(stage, stores, self.keys(true));

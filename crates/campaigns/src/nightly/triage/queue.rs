@@ -252,7 +252,7 @@ mod tests {
         let targets = Targets::of(&results.journal.header.settings, &|_| Err(String::new()));
         let labels = |results: &Results| {
             let due = all(&[], results, &targets);
-            Vec::from_iter(due.iter().filter_map(|due| Some(due.row()?.label.clone())))
+            due.iter().filter_map(|due| Some(due.row()?.label.clone())).collect::<Vec<_>>()
         };
         assert_eq!(labels(&results), ["episode", "episode", "fast", "crash"]);
         let first = all(&[], &results, &targets)[0].first_result();

@@ -107,6 +107,7 @@ impl Backoff {
 
 /// What happened to the earlier copies of a request.
 #[derive(Debug, Default, Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about a request")]
 pub(super) struct Tries {
     /// One failed in any way, so it may have been executed, or may yet be.
     pub(super) has_failed: bool,

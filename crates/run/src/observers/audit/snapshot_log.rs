@@ -81,7 +81,7 @@ impl SnapshotLog {
         (error != "abort").then(|| FailedSnapshot {
             store: self.store,
             region,
-            error: text::words::shortened(&error, ERROR_CHARS_MAX),
+            error: text::words::shortened(error, ERROR_CHARS_MAX),
             waiting_peer: self.waiting_peers.get(&region).copied(),
             since_rotation_ms: receipt.map(|(_, ms)| *ms),
         })
