@@ -147,11 +147,16 @@ fn unjustified_report(trace: &Trace, index: usize, symptom: Symptom) -> Option<S
             })
         }
         End::Committed(told) => {
-            let unheard =
-                own().filter(|call| call.request.has(Flag::OnePc) && call.heard().is_none());
-            let mut responses = unheard.filter_map(|call| call.response.as_ref());
-            if told != 0 && responses.any(|response| ![0, told].contains(&response.ts(Ts::Commit)))
-            {
+            let has_committed = |call: &Call| {
+                let commit_ts =
+                    call.response.as_ref().map_or(0, |response| response.ts(Ts::Commit));
+                call.request.has(Flag::OnePc)
+                    && call.heard().is_none()
+                    && ![0, told].contains(&commit_ts)
+            };
+            // A retry of the same request is correct, and a store must not commit it twice.
+            let mut later = own().skip_while(|call| !has_committed(call));
+            if told != 0 && later.any(|call| !call.request.has(Flag::OnePc) && decides(call)) {
                 return Some("committed again after a one-phase commit of unknown outcome".into());
             }
             let is_locked = |key: KeyName| {

@@ -167,6 +167,25 @@ fn a_commit_that_got_an_error_may_be_unknown_but_not_failed() {
 }
 
 #[test]
+fn a_client_may_repeat_a_one_phase_commit_but_not_commit_it_in_two() {
+    let one_phase = |fate: &str, commit_ts: u64| {
+        let mut call = correct()["events"][0].clone();
+        call["call"]["request"]["flags"] = json!(["1pc"]);
+        call["call"]["fate"] = fate.into();
+        call["call"]["response"] = json!({"ts": {"commit_ts": commit_ts}});
+        call
+    };
+    let is_blamed = |second: Value| {
+        let mut trace = correct();
+        trace["records"] = json!({"a": [put(1, 2, "x")], "b": [put(1, 2, "y")]});
+        trace["events"] = json!([one_phase("response-lost", 2), second, {"ended": 0}]);
+        blamed(trace).1 == Some(Party::Client)
+    };
+    assert!(is_blamed(correct()["events"][1].clone()));
+    assert!(!is_blamed(one_phase("delivered", 3)));
+}
+
+#[test]
 fn a_resolver_is_at_fault_only_for_a_rollback_that_no_response_justifies() {
     let delivered = json!("delivered");
     for (fate, response, expected) in [
