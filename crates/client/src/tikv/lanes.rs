@@ -2,7 +2,8 @@
 //!
 //! The crate sends RPCs from tasks that it spawns, and those inherit nothing from the caller but
 //! the runtime. So a *lane* is a thread with its own runtime and its own [`RpcTracer`]. The
-//! connections that a call opens stay on its lane and serve other calls, so lanes never end.
+//! connections that a call opens stay on its lane and serve other calls, so lanes never end. A
+//! client returns to its last lane, because an RPC is cheapest on the thread of its connection.
 
 use super::rpc_tracer::{Channels, RpcLog, RpcTracer};
 use parking_lot::Mutex;
@@ -13,9 +14,13 @@ use tracing::{Dispatch, dispatcher};
 /// Further concurrent calls run on their caller's runtime, and record no store.
 const LANES_MAX: usize = 256;
 
+/// Until there are so many lanes, a client starts one instead of taking that of another.
+const UNSHARED_LANES: usize = 32;
+
 static POOL: Mutex<Pool> = Mutex::new(Pool { idle: Vec::new(), started: 0 });
 
 struct Pool {
+    /// The lane that has been idle for longest comes first.
     idle: Vec<Lane>,
     started: usize,
 }
@@ -32,7 +37,7 @@ pub(super) async fn run<T: Send + 'static>(
     channels: &Arc<Channels>,
     log: &Arc<RpcLog>,
 ) -> T {
-    let Some(lane) = Lane::take() else { return call.await };
+    let Some(lane) = Lane::take(channels) else { return call.await };
     lane.tracer.begin_call(channels.clone(), log.clone());
     let runtime = lane.runtime.clone();
     let task = runtime.spawn(async move {
@@ -47,10 +52,12 @@ pub(super) async fn run<T: Send + 'static>(
 }
 
 impl Lane {
-    fn take() -> Option<Self> {
+    fn take(channels: &Arc<Channels>) -> Option<Self> {
         let mut pool = POOL.lock();
-        if let Some(lane) = pool.idle.pop() {
-            return Some(lane);
+        let own = pool.idle.iter().rposition(|lane| lane.tracer.last_served(channels));
+        let shared = (pool.started >= UNSHARED_LANES && !pool.idle.is_empty()).then_some(0);
+        if let Some(index) = own.or(shared) {
+            return Some(pool.idle.remove(index));
         }
         if pool.started == LANES_MAX {
             return None;

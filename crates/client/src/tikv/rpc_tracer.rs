@@ -68,6 +68,11 @@ impl RpcTracer {
         state.channels = channels;
         state.log = log;
     }
+
+    /// Whether the last call was of the client that has these channels.
+    pub fn last_served(&self, channels: &Arc<Channels>) -> bool {
+        Arc::ptr_eq(&self.state.lock().channels, channels)
+    }
 }
 
 impl Subscriber for RpcTracer {
