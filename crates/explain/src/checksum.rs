@@ -23,7 +23,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let crashed_ns = exit.logged_ns(timeline);
     to.headline = format!("{} found diverged replicas", exit.process);
     to.sentence = format!(
-        "{}'s copy had another checksum than its leader's; no key can be named, because {}",
+        "the checksums of {} and its leader differed; no key can be named, because {}",
         exit.process,
         why_no_key(scene, exit)
     );
@@ -121,6 +121,9 @@ fn why_no_key(scene: &Scene<'_>, exit: &Exit<'_>) -> String {
         // The run says in a sentence what became of a store that it restarted.
         Some(unread) if unread.store == exit.store && unread.region.is_none() => {
             unread.reason.clone()
+        }
+        Some(unread) if unread.region.is_none() && unread.store.is_some() => {
+            format!("on {}, {}", stores(unread.store), unread.reason)
         }
         Some(unread) => format!("not all replicas could be read ({})", unread.reason),
         None => "the copies that were left at the end agree".into(),

@@ -60,7 +60,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
             )
         }
         (None, Some(region)) => format!("; no event of its replica of region {region} stands out"),
-        (None, None) => "; its message names no region".into(),
+        (None, None) => "; the region is not known".into(),
     };
     let others = (!exit.others.is_empty()).then(|| stores(exit.others.iter().copied()));
     let others = others.map(|it| format!("; {it} crashed in the same way")).unwrap_or_default();

@@ -81,7 +81,10 @@ function ofMoment(scene) {
   const { failure, at } = scene;
   const own = failure?.wrong === null && [failure.since, failure.at].includes(at);
   const title = own ? failure.headline : "No selected operation is running";
-  return [tag("h3", event?.text ?? (scene.line ? `${scene.line[3]} logged this line` : title)), facts];
+  return [
+    tag("h3", event?.text ?? (scene.line ? `${scene.line[3]} logged this line` : title)),
+    facts,
+  ];
 }
 
 /** @param {Scene} scene */
