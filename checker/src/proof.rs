@@ -70,12 +70,17 @@ pub fn prove(history: &History, verdict: &HistoryVerdict, options: &Options) -> 
     keys.chain(transactions).collect()
 }
 
+/// The most operations of which the verifier tries every order.
+const NO_ORDER_MAX: usize = 64;
+
 fn prove_keys(history: &History, verdict: &HistoryVerdict) -> Vec<KeyProof> {
     let keys = history.keys.par_iter().zip(&verdict.keys);
     let proof = |(key, judged): (&crate::key_history::KeyHistory, &crate::verdict::KeyVerdict)| {
         let proof = match (judged.validity, &judged.counterexample) {
             (Validity::Valid, _) => order(&key.calls).map(Proof::Order),
-            (Validity::Invalid, Some(found)) => Some(Proof::NoOrder(found.operations.clone())),
+            (Validity::Invalid, Some(found)) if found.operations.len() <= NO_ORDER_MAX => {
+                Some(Proof::NoOrder(found.operations.clone()))
+            }
             _ => None,
         };
         let proof = proof.unwrap_or(Proof::Unproved(judged.validity));

@@ -17,6 +17,11 @@ use super::support::supported;
 use crate::call::{ANYTHING, Call, PRESENT, UNLIKE, ValueId};
 use crate::engine::Decision;
 
+/// The calls that may be judged in all: this many, and `JUDGED_TIMES` times those that were given.
+/// If thousands are needed, trying each of them would take quadratic time.
+const JUDGED_MIN: usize = 4_000_000;
+const JUDGED_TIMES: usize = 100;
+
 /// Removes the calls that are not needed: halves first, single calls in the end, until none can go.
 /// The given calls are [`supported`] by each other. Returns the calls that are left, and true if
 /// each of them is certainly needed.
@@ -56,7 +61,7 @@ enum Fate {
     Gone,
     /// The calls are needed: without them the rest is linearizable.
     Needed,
-    /// The rest could not be decided.
+    /// The rest could not be decided, or too many calls have been judged.
     Doubtful,
 }
 
@@ -67,11 +72,14 @@ struct Rest<'a, F> {
     kept: Vec<usize>,
     whole: Vec<Call>,
     judge: &'a F,
+    /// The number of calls that may still be judged.
+    budget: usize,
 }
 
 impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
     fn of(all: &'a [Call], whole: &[Call], judge: &'a F) -> Self {
-        Self { all, kept: (0..all.len()).collect(), whole: relevant(all, whole), judge }
+        let budget = JUDGED_MIN + JUDGED_TIMES * all.len();
+        Self { all, kept: (0..all.len()).collect(), whole: relevant(all, whole), judge, budget }
     }
 
     fn calls(&self) -> Vec<Call> {
@@ -114,6 +122,8 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
         if begin == end {
             return Fate::Gone;
         }
+        let Some(budget) = self.budget.checked_sub(self.kept.len()) else { return Fate::Doubtful };
+        self.budget = budget;
         let places = || self.kept[..begin].iter().chain(&self.kept[end..]);
         let rest: Vec<Call> = places().map(|at| self.all[*at]).collect();
         // No call needs a read, so without reads the rest stays supported.
@@ -166,18 +176,15 @@ mod tests {
     use crate::call::NOTHING;
     use crate::verdict::Undecided;
 
+    fn read(event: u32) -> Call {
+        let time = u64::from(event) + 1;
+        Call { invoke: time, finish: time, expects: 1, writes: NOTHING, event, client: event }
+    }
+
     /// Minimizes calls that are invalid if all needed ones are among them. Returns the events that
     /// are left, and the number of judgements.
     fn probed(count: u32, is_needed: impl Fn(u32) -> bool) -> (Vec<u32>, u32) {
-        let call = |event: u32| Call {
-            invoke: u64::from(event) + 1,
-            finish: u64::from(event) + 1,
-            expects: 1,
-            writes: NOTHING,
-            event,
-            client: event,
-        };
-        let calls: Vec<Call> = (0..count).map(call).collect();
+        let calls: Vec<Call> = (0..count).map(read).collect();
         let needed = (0..count).filter(|event| is_needed(*event)).count();
         let probed = Cell::new(0);
         let judge = |calls: &[Call]| {
@@ -192,15 +199,7 @@ mod tests {
 
     #[test]
     fn what_could_not_be_decided_is_not_called_minimal() {
-        let call = |event: u32| Call {
-            invoke: u64::from(event) + 1,
-            finish: u64::from(event) + 1,
-            expects: 1,
-            writes: NOTHING,
-            event,
-            client: event,
-        };
-        let calls: Vec<Call> = (0..8).map(call).collect();
+        let calls: Vec<Call> = (0..8).map(read).collect();
         let left = Cell::new(0);
         let judge = |calls: &[Call]| {
             if left.get() == 0 {
@@ -217,6 +216,18 @@ mod tests {
             let (kept, minimal) = minimize(&calls, &calls, &judge);
             assert_eq!((kept.len(), minimal), (whole, is_minimal), "{checks_max}");
         }
+    }
+
+    #[test]
+    fn thousands_of_needed_calls_are_not_each_tried() {
+        let calls: Vec<Call> = (0..20_000).map(read).collect();
+        let judged = Cell::new(0);
+        let judge = |_: &[Call]| {
+            judged.set(judged.get() + 1);
+            Decision::Linearizable
+        };
+        let (kept, is_minimal) = minimize(&calls, &calls, &judge);
+        assert_eq!((kept.len(), is_minimal, judged.get()), (20_000, false, 300));
     }
 
     #[test]

@@ -57,9 +57,9 @@ fn first_written(part: &[Call]) -> HashMap<ValueId, u64, FxBuildHasher> {
 
 /// The writes that a part lacks: their returns by their invocations.
 struct Lacking {
-    /// The lacking writes of each value that the part observes.
+    /// The lacking writes of each value that the part observes; of any value for [`PRESENT`].
     of_value: HashMap<ValueId, Latest, FxBuildHasher>,
-    /// The lacking writes of any value; none if no observer in the part counts every write.
+    /// The lacking writes and deletes; none if no observer in the part counts them all.
     of_any: Latest,
 }
 
@@ -69,7 +69,7 @@ impl Lacking {
         let mut of_any = Vec::new();
         let mut is_any = false;
         for call in part.iter().filter(|call| call.expects != ANYTHING) {
-            if call.expects == PRESENT || call.writes == UNLIKE {
+            if call.writes == UNLIKE {
                 is_any = true;
             } else {
                 of_value.entry(call.expects).or_default();
@@ -81,8 +81,11 @@ impl Lacking {
                 continue;
             }
             let times = (call.invoke, call.finish);
-            if let Some(of_value) = of_value.get_mut(&call.writes) {
-                of_value.push(times);
+            let is_present = call.writes != ABSENT;
+            for value in [call.writes].into_iter().chain(is_present.then_some(PRESENT)) {
+                if let Some(of_value) = of_value.get_mut(&value) {
+                    of_value.push(times);
+                }
             }
             if is_any {
                 of_any.push(times);
@@ -97,7 +100,7 @@ impl Lacking {
 
     /// Returns true if the part lacks a writer of the value that an observer saw.
     fn has_writer(&self, observer: &Call) -> bool {
-        let is_value = observer.expects != ABSENT && observer.writes != UNLIKE;
+        let is_value = ![ABSENT, PRESENT].contains(&observer.expects) && observer.writes != UNLIKE;
         is_value && self.of_value.contains_key(&observer.expects)
     }
 
@@ -105,7 +108,7 @@ impl Lacking {
     fn last(&self, observer: &Call) -> Option<u64> {
         let lacking = match (observer.expects, observer.writes) {
             (ANYTHING, _) => return None,
-            (PRESENT, _) | (_, UNLIKE) => &self.of_any,
+            (_, UNLIKE) => &self.of_any,
             (value, _) => self.of_value.get(&value)?,
         };
         lacking.among(|invoke| invoke <= observer.finish)

@@ -253,8 +253,8 @@ fn stands_alone(some: &[Call], others: &[Call]) -> Result<(), String> {
         let may_have_made = |other: &&Call| match (&observer.act, other.act.written()) {
             (_, None) | (Act::Write(_), _) => false,
             (Act::Read(seen) | Act::Swap(seen, _), Some(written)) => seen.as_ref() == written,
-            // Any write matters to who only saw that something was there, or something else.
-            (Act::ReadSomething | Act::ReadOther(_), Some(_)) => true,
+            (Act::ReadSomething, Some(written)) => written.is_some(),
+            (Act::ReadOther(_), Some(_)) => true,
         };
         let in_time = |other: &&Call| observer.returned.is_none_or(|it| other.invoked <= it);
         // One of the operations certainly came between.
