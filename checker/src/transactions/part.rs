@@ -12,6 +12,7 @@
 //! condition is left out becomes a write. Both remember the original step, to be shown.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::rc::Rc;
 
 use histories::{
@@ -177,11 +178,11 @@ impl Part {
                         continue;
                     }
                     let mut smaller = self.clone();
-                    let removed = smaller.0[txn].remove(step);
-                    smaller.forget([&removed]);
+                    let removed = smaller.0[txn].remove(step..step + 1);
+                    smaller.forget(&removed);
                     if is_anomalous(&smaller) {
                         *self = smaller;
-                    } else if matches!(removed, Step::Insert(..)) {
+                    } else if matches!(removed[..], [Step::Insert(..)]) {
                         let mut weaker = self.clone();
                         weaker.0[txn].steps[step].drop_condition();
                         if is_anomalous(&weaker) {
@@ -230,8 +231,7 @@ impl Part {
         while end > 0 {
             let start = end.saturating_sub(together);
             let mut smaller = self.clone();
-            let removed: Vec<Step> =
-                (start..end).rev().map(|step| smaller.0[txn].remove(step)).collect();
+            let removed = smaller.0[txn].remove(start..end);
             smaller.forget(&removed);
             if is_anomalous(&smaller) {
                 *self = smaller;
@@ -314,13 +314,16 @@ impl Taken {
         self.steps.iter().any(|it| it.seen.is_some() || has_condition(&it.step))
     }
 
-    /// Removes a step. A pessimistic transaction locks what it appends to, and sees its newest
+    /// Removes steps. A pessimistic transaction locks what it appends to, and sees its newest
     /// state from then on; without the append these reads would say something else, so they go too.
-    fn remove(&mut self, place: usize) -> Step {
-        let removed = self.steps.remove(place).step;
-        if let Step::Append(key, _) = &removed
-            && self.txn.is_pessimistic
-        {
+    fn remove(&mut self, places: Range<usize>) -> Vec<Step> {
+        let place = places.start;
+        let removed: Vec<Step> = self.steps.drain(places).map(|it| it.step).collect();
+        if !self.txn.is_pessimistic {
+            return removed;
+        }
+        for step in &removed {
+            let Step::Append(key, _) = step else { continue };
             let appends = |it: &TakenStep| matches!(&it.step, Step::Append(of, _) if of == key);
             if !self.steps[..place].iter().any(appends) {
                 let mut behind = self.steps.split_off(place);

@@ -2,7 +2,7 @@
 //!
 //! On a terminal, a row wraps within 100 columns. For programs such as grep, it is one line.
 
-use std::{collections::BTreeMap, io::IsTerminal};
+use std::{collections::VecDeque, io::IsTerminal};
 use text::words::wrapped;
 
 /// The room that 100 columns leave for the text and its remark.
@@ -38,9 +38,8 @@ pub(super) struct Note {
 /// Sorts rows and prints them.
 pub(super) struct Rows {
     is_terminal: bool,
-    /// The escaped lines of each row, by its time and its number.
-    waiting: BTreeMap<(u64, u64), String>,
-    added: u64,
+    /// The time and the escaped lines of each row, in the order of time.
+    waiting: VecDeque<(u64, String)>,
     /// The lines that are due, each with its line break.
     due: String,
 }
@@ -48,7 +47,7 @@ pub(super) struct Rows {
 impl Rows {
     pub fn new() -> Self {
         let is_terminal = std::io::stdout().is_terminal();
-        Self { is_terminal, waiting: BTreeMap::new(), added: 0, due: String::new() }
+        Self { is_terminal, waiting: VecDeque::new(), due: String::new() }
     }
 
     pub fn add(&mut self, at: u64, row: Row<'_>) {
@@ -57,8 +56,11 @@ impl Rows {
         } else {
             escaped(row.in_one_line())
         };
-        self.waiting.insert((at, self.added), lines);
-        self.added += 1;
+        if self.waiting.back().is_none_or(|last| last.0 <= at) {
+            self.waiting.push_back((at, lines));
+        } else {
+            self.waiting.insert(self.waiting.partition_point(|row| row.0 <= at), (at, lines));
+        }
         if self.waiting.len() > WAITING_MAX {
             self.release_first();
         }
@@ -72,7 +74,7 @@ impl Rows {
     }
 
     fn release_first(&mut self) {
-        if let Some((_, lines)) = self.waiting.pop_first() {
+        if let Some((_, lines)) = self.waiting.pop_front() {
             self.due.extend([&lines, "\n"]);
         }
         if self.due.len() >= CHUNK_BYTES {
