@@ -70,7 +70,10 @@ struct Draft {
 /// Episodes without steps, except that they may skip a timestamp.
 pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> + use<> {
     let deletes_ranges = abilities.options.contains(&TransactionOption::RangeDeletes);
+    let quick = [TransactionOption::OnePc, TransactionOption::Causal];
+    let quick: Options = quick.into_iter().filter(|it| abilities.options.contains(it)).collect();
     swarms(abilities).prop_flat_map(move |swarm| {
+        let quick = quick.clone();
         let regions =
             select(vec![vec![0], vec![0, LANES - 1], vec![0, LANES - 1], (0..LANES).collect()]);
         // The last lane has another store than the others, if there are two.
@@ -85,7 +88,7 @@ pub(super) fn episodes(abilities: &Abilities) -> impl Strategy<Value = Episode> 
                 let mut episode =
                     Episode { regions, ends_with_gc, range_delete, ..Episode::default() };
                 name_keys(&mut episode, &swarm, drafts);
-                add_past(&mut episode, past);
+                add_past(&mut episode, past, &quick);
                 // Otherwise the first client starts at the timestamp of the last commit.
                 episode
                     .steps
@@ -241,11 +244,10 @@ fn pasts(swarm: &Swarm) -> impl Strategy<Value = Vec<Statement>> + use<> {
     ]
 }
 
-fn add_past(episode: &mut Episode, past: Vec<Statement>) {
-    let quick = [TransactionOption::OnePc, TransactionOption::Causal];
+fn add_past(episode: &mut Episode, past: Vec<Statement>, options: &Options) {
     episode.earlier.extend(past.into_iter().map(|statement| Client {
         kind: Kind::Optimistic,
-        options: quick.into(),
+        options: options.clone(),
         statements: vec![statement],
         is_spare: false,
         rolls_back: false,
@@ -331,7 +333,7 @@ mod tests {
             .copied()
             .filter(|it| *it != TransactionOption::ShortWaits)
             .collect();
-        for options in [&all, &TransactionOption::ALL[..3]] {
+        for options in [&all, &TransactionOption::ALL[..3], &[TransactionOption::AsyncCommit]] {
             assert!(generated(options).all(|episode| episode.check().is_ok()));
             let used: transactions::Options =
                 generated(options).flat_map(|it| it.options()).collect();
