@@ -82,6 +82,9 @@ pub(crate) fn by_elimination(trace: &Trace, violation: &Violation) -> Option<Cul
 
 fn breaches(trace: &Trace, symptom: Symptom) -> Vec<Breach> {
     let mut breaches = unjustified_rollbacks(trace);
+    if symptom == Symptom::UnresolvableLock {
+        breaches.extend(abandoned_resolution(trace));
+    }
     breaches.extend((0..trace.clients.len()).filter_map(|client| {
         let reason = unjustified_report(trace, client, symptom)?;
         let client = &trace.clients[client];
@@ -118,6 +121,22 @@ fn unjustified_rollbacks(trace: &Trace) -> Vec<Breach> {
         }
     }
     breaches
+}
+
+/// Finds the last resolver if it gave up on a transaction whose primary key has no record. A store
+/// rolls that back only on request.
+fn abandoned_resolution(trace: &Trace) -> Option<Breach> {
+    let resolver = trace.calls().last()?.1.client;
+    let calls = calls_of(trace, resolver).map(|(_, call)| call);
+    let last = calls.filter(|call| call.request.method == Method::CheckTxnStatus).last()?;
+    let is_missing = last.heard()?.errors.iter().any(|error| &*error.name == "TxnNotFound");
+    (is_missing && !last.request.has(Flag::RollbackIfMissing)).then(|| Breach {
+        start_ts: last.request.ts(Ts::Start),
+        reason: format!(
+            "{} got TxnNotFound, and did not ask again with rollback_if_not_exist",
+            trace.clients[resolver].name
+        ),
+    })
 }
 
 /// Says how a client's report to the application went beyond its responses, if it did.

@@ -206,6 +206,23 @@ fn a_resolver_is_at_fault_only_for_a_rollback_that_no_response_justifies() {
 }
 
 #[test]
+fn a_resolver_is_at_fault_if_it_never_asks_to_roll_back_a_missing_primary() {
+    let missing = json!({"errors": [{"name": "TxnNotFound", "ts": {}}]});
+    for (flags, expected) in
+        [(json!([]), Some(Party::Client)), (json!(["rollback_if_not_exist"]), None)]
+    {
+        let mut check = call(1, "CheckTxnStatus", "a", &json!("delivered"), &missing);
+        check["call"]["request"]["ts"] = json!({"start_ts": 7});
+        check["call"]["request"]["flags"] = flags;
+        let mut trace = correct();
+        trace["records"]["b"] =
+            json!([{"op": "Put", "start_ts": 7, "commit_ts": 0}, put(1, 3, "y")]);
+        trace["events"].as_array_mut().expect("events").push(check);
+        assert_eq!(blamed(trace), (Symptom::UnresolvableLock, expected));
+    }
+}
+
+#[test]
 fn a_server_is_at_fault_for_a_response_that_the_records_contradict() {
     let mut trace = correct();
     trace["records"]["a"] = json!([]);

@@ -289,7 +289,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
     KnownBug {
         name: "client-go-pipelined-commit",
         cause: cause_of("client-go-pipelined-commit"),
-        symptoms: OF_A_FALSE_FAILURE,
+        symptoms: OF_A_WRONG_DECISION,
         scopes: false_failures::fails_pipelined_commit,
     },
     KnownBug {

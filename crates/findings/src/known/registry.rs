@@ -479,7 +479,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     KnownBug {
         name: "tikv-client-missing-primary",
         meaning: "Keys stay locked if a transaction's primary key was never locked",
-        cause: "It looks for `TxnNotFound` in the wrong kind of error \
+        cause: "The crate looks for `TxnNotFound` in the wrong kind of error \
                 (`transaction/lock.rs`), and does not retry a failed rollback",
         severity: Stall,
         affected: all_of("tikv-client 0.4.0"),
@@ -944,7 +944,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     KnownBug {
         name: "tikv-client-failed-commit",
         meaning: "A committed transaction is reported as failed, and its rollback can then tear it",
-        cause: "It looks for the wrong kind of gRPC error, so a commit is never undetermined",
+        cause: "The crate looks for the wrong kind of gRPC error, so no commit is undetermined",
         severity: WrongData,
         affected: all_of("tikv-client 0.4.0"),
         upstream: Some("https://github.com/tikv/client-rust/pull/555"),
