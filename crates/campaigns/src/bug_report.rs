@@ -114,7 +114,9 @@ fn steps(file: &str, plan: &Plan, rate: &[String]) -> String {
         _ => "",
     };
     let stops = if plan.execution.fail_fast || rate.is_empty() { " --fail-fast" } else { "" };
-    block.push(format!("jepsen-tikv replay {file}{stops} --times 10{target}"));
+    let has_program = plan.config.workload.client_command.is_some();
+    let client = if has_program { " --client-command PROGRAM" } else { "" };
+    block.push(format!("jepsen-tikv replay {file}{stops} --times 10{client}{target}"));
     let advice = if rate.is_empty() {
         " How often it fails was not measured. Run `replay --times` and `shrink` on the run directory to add the failure rate and a smaller plan here."
     } else {
@@ -162,10 +164,12 @@ fn settings(plan: &Plan) -> Vec<String> {
     lines.extend(stress.chain(target.settings()).map(ToString::to_string));
     lines.extend(target.failpoints().iter().map(|point| format!("failpoint {point}")));
     let flags = plan.client_flags();
-    lines.extend(
-        (plan.traits().runs_workload() && !flags.is_empty())
-            .then(|| format!("clients: {}", flags.join(" "))),
-    );
+    let workload = &plan.config.workload;
+    if plan.traits().runs_workload() {
+        lines.extend((!flags.is_empty()).then(|| format!("clients: {}", flags.join(" "))));
+    } else if let Some(program) = &workload.client_command {
+        lines.push(format!("client program: {program}"));
+    }
     lines
 }
 
