@@ -171,10 +171,18 @@ impl<'a> Account<'a> {
             Rule::AbortedRead => format!(
                 "{saw} that only {other} wrote. Either it was never committed, or {other} was wrongly reported as failed"
             ),
-            Rule::PartialCommit => format!(
-                "{saw} instead of {other}'s, although {} saw a write of {other} at that timestamp or a lower one. Either this write was lost or missed, or {other} never committed",
-                self.name(it.witness.unwrap_or(reader))
-            ),
+            Rule::PartialCommit => {
+                let witness = self.name(it.witness.unwrap_or(reader));
+                let partial = format!(
+                    "{saw} instead of {other}'s, although {witness} saw a write of {other} at that timestamp or a lower one"
+                );
+                if self.versions.log.has_missing_commit(writer) {
+                    return partial;
+                }
+                format!(
+                    "{partial}. Either this write was lost or missed, or {other} never committed"
+                )
+            }
             Rule::UnplacedWrite => format!(
                 "{saw}, but {other}'s write of {} has no place: from before {other} began until after that timestamp, each writer of that key read the previous one's version. Either {other} never committed, or that write was lost or missed",
                 it.unplaced_key.map(|it| self.key(it)).unwrap_or_default()

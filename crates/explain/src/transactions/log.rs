@@ -179,6 +179,11 @@ impl TransactionLog {
         self.all.binary_search_by_key(&event, |it| it.event).ok()
     }
 
+    /// Whether the stores show that a transaction committed, but not all of its writes.
+    pub(super) fn has_missing_commit(&self, txn: usize) -> bool {
+        self.missing_commits.iter().any(|(event, _)| self.find(*event) == Some(txn))
+    }
+
     fn state(&mut self, key: &Key, value: Option<&Value>) -> State {
         let next = self.keys.len();
         let known = self.keys.get(key).copied();

@@ -8,10 +8,11 @@ use crate::scene::Scene;
 use histories::jsonl::Text;
 
 pub(super) fn sentence(scene: &Scene<'_>, versions: &Versions<'_>, breach: &Breach) -> String {
-    let client = |txn: usize| {
-        let operation = scene.case.timeline.operation(versions.log.all[txn].event);
-        operation.map_or_else(|| "a client".into(), |own| format!("client {}", own.client))
-    };
+    let number =
+        |txn: usize| Some(scene.case.timeline.operation(versions.log.all[txn].event)?.client);
+    let client =
+        |txn: usize| number(txn).map_or_else(|| "a client".into(), |own| format!("client {own}"));
+    let is_same_client = number(breach.wrong).is_some_and(|own| Some(own) == number(breach.other));
     let name = |key: usize| Text(versions.keys[key].name.to_vec()).to_string();
     let [_, statement] = breach.rule.words();
     let Some(key) = breach.key.map(name) else { return statement.into() };
@@ -30,6 +31,7 @@ pub(super) fn sentence(scene: &Scene<'_>, versions: &Versions<'_>, breach: &Brea
             "{own} read what {other} wrote to {key}, but the writers of {} lacked the rest of that transaction",
             breach.unplaced_key.map(name).unwrap_or_default()
         ),
+        _ if is_same_client => format!("{own} missed its own write to {key}"),
         _ => format!("{own} missed what {other} wrote to {key}"),
     };
     format!("{statement}: {facts}")

@@ -128,7 +128,7 @@ pub(super) fn check_cluster(plan: &Plan) -> Result<(), String> {
             "needs a replica on every store: give --replicas the value of --stores"
         }
         () if cluster.pds != 1 || cluster.regions != 1 || cluster.region_max_keys.is_some() => {
-            "makes its own regions, on one PD: omit --regions, --region-max-keys and --pd"
+            "makes its own regions, on one PD: omit --regions, --region-max-keys and --pd-count"
         }
         () => return Ok(()),
     };

@@ -276,7 +276,7 @@ impl Checker {
         }
         if is_late && !of_key.contains_key(&commit_ts) {
             let sentence =
-                format!("{}, after its resolved timestamp {}", what(), subscription.resolved);
+                format!("{}, although it had already resolved {}", what(), subscription.resolved);
             let subject = Subject { resolved_ts: Some(subscription.resolved), ..subject() };
             return self.checked.violated("late change", subject, sentence);
         }
