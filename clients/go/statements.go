@@ -130,6 +130,10 @@ func (t *transaction) buffer(key []byte, value text, flags ...kv.FlagsOp) error 
 	} else if t.IsPessimistic() {
 		existed, isKnown = current.HasLockedValueExists(), current.HasLocked()
 	}
+	// Each write clears this flag, although the key still has no lock.
+	if t.flags(key).HasNeedConstraintCheckInPrewrite() {
+		flags = append(flags, kv.SetNeedConstraintCheckInPrewrite)
+	}
 	// An assertion is about the committed state, and only the first flush checks that.
 	if isKnown && !t.flushed[string(key)] && t.uses("assertions") {
 		assertion := kv.SetAssertNotExist
