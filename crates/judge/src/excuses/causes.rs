@@ -145,21 +145,21 @@ fn update_episodes(verdict: &mut Verdict) {
 }
 
 /// A replay, unlike a search, also has its failed episodes in the history, where the checker finds
-/// their wrong data again. If one cause explains that of every episode, it explains these too,
-/// unless they show a value that no outcome of a transaction could give.
+/// their wrong data again. If all of that is known, and one cause is in every episode, it explains
+/// these too, unless they show a value that no outcome of a transaction could give.
 fn trace_replayed(Verdict { findings, interleavings, .. }: &mut Verdict) {
     let Some(run) = interleavings.as_ref().filter(|it| it.totals.situations == 0) else { return };
-    let mut wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
-    if let (Some(only), None) = (wrong.next(), wrong.next())
-        && only.episodes == run.totals.episodes
-        && only.known.as_deref() != Some(WITHOUT_WRONG_READS)
+    let wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
+    let mut everywhere = wrong.clone().filter(|it| it.episodes == run.totals.episodes);
+    if wrong.clone().all(|it| it.known.is_some())
+        && let Some(cause) = everywhere.find(|it| it.known.as_deref() != Some(WITHOUT_WRONG_READS))
     {
         let unrelated =
             [AnomalyKind::Phantom, AnomalyKind::IntermediateRead, AnomalyKind::MalformedScan]
                 .map(|it| it.to_string());
         let follows = |it: &Finding| it.kind == Kind::Isolation && !unrelated.contains(&it.name);
         for finding in findings.iter_mut().filter(|it| follows(it)) {
-            finding.cause.clone_from(&only.known);
+            finding.cause.clone_from(&cause.known);
         }
     }
 }

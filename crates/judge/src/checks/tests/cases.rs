@@ -80,6 +80,22 @@ fn one_episode_that_did_not_end_is_enough_and_no_known_bug_excuses_it() {
 }
 
 #[test]
+fn two_known_bugs_of_a_replayed_episode_explain_its_history() {
+    for (episodes, is_traced) in [(1, true), (2, false)] {
+        let mut run = samples::episodes(json!({ "episodes": episodes }));
+        for (at_s, step, value) in [(1, "w", "1"), (3, "w", "2"), (5, "r", "1")] {
+            run = run.with(&samples::transaction(at_s, step, value));
+        }
+        for bug in ["client-go-stale-commit", "client-go-pipelined-commit"] {
+            run = run.with(&samples::episode(bug));
+        }
+        let findings = run.assess().findings;
+        let anomaly = findings.iter().find(|it| it.kind == Kind::Isolation).expect("a stale read");
+        assert_eq!(anomaly.cause.is_some(), is_traced, "{findings:?}");
+    }
+}
+
+#[test]
 fn the_symptom_of_a_known_bug_is_new_on_a_version_that_cannot_have_it() {
     for (version, expected) in [("8.5.7", Some("flushed-lock-over-write")), ("7.5.7", None)] {
         let run = samples::episodes(json!({ "episodes": 1 })).with(&traffic());
