@@ -5,6 +5,9 @@ use serde::Deserialize;
 use std::collections::BTreeSet;
 use transactions::{Options, TransactionOption};
 
+/// The longest name of a library.
+const NAME_BYTES_MAX: usize = 40;
+
 /// The statements and modes without which a run cannot use a program's transactions.
 #[derive(Debug, Clone, Default)]
 pub struct ProgramNeeds {
@@ -44,6 +47,20 @@ pub(super) struct RawAbilities {
     operations: Option<BTreeSet<String>>,
     /// A program would silently ignore an argument that it lacks, so there are none by default.
     arguments: BTreeSet<String>,
+}
+
+impl CommonAbilities {
+    /// Rejects a library's name that is not a short plain word, since results and pages show it.
+    pub(super) fn check_library(&self) -> Result<(), String> {
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
+        if self.library.bytes().all(is_plain) && self.library.len() <= NAME_BYTES_MAX {
+            return Ok(());
+        }
+        Err(format!(
+            "the client program's `library` must be at most {NAME_BYTES_MAX} letters, digits and \
+             hyphens"
+        ))
+    }
 }
 
 impl RawAbilities {

@@ -91,6 +91,9 @@ impl Handshake {
         };
         let invalid = |error| format!("{}: {error}", not_understood(response));
         let common: CommonAbilities = serde_json::from_slice(response).map_err(invalid)?;
+        if self.is_scheduled {
+            common.check_library()?;
+        }
         match (protocol, &self.needs) {
             (1, None) if self.is_scheduled && !common.scheduled => {
                 Err("the client program lacks what this run needs: a scheduled mode".to_owned())
@@ -189,4 +192,23 @@ pub(super) fn not_understood(line: &[u8]) -> String {
         "the client program sent an invalid response: {:?}",
         line.chars().take(80).collect::<String>()
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_library_whose_name_is_no_plain_word_is_rejected() {
+        let line = serde_json::json!({});
+        let handshake = Handshake { line, is_scheduled: true, needs: None, log: "log".into() };
+        let check = |name: &str| {
+            let response = serde_json::json!({ "protocol": 1, "scheduled": true, "library": name });
+            handshake.check(response.to_string().as_bytes()).map(|it| it.common.library)
+        };
+        assert_eq!(check("client-java"), Ok("client-java".to_owned()));
+        for name in ["client go", "client-go\n", &"a".repeat(41)] {
+            assert!(check(name).expect_err(name).contains("`library` must be"));
+        }
+    }
 }

@@ -16,9 +16,6 @@ use std::{any::Any, io, process::ExitStatus, time::Duration};
 use tokio::sync::Mutex;
 use transactions::{Options, Script, Statement};
 
-/// The longest name of a library.
-const NAME_BYTES_MAX: usize = 40;
-
 /// What a process is asked to execute.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ScheduledApi {
@@ -76,11 +73,9 @@ impl ScheduledProgram {
         }
     }
 
-    /// The name of its library; empty if it gave none, or anything but a short plain word.
+    /// The name of its library; empty if it gave none.
     pub fn library(&self) -> &str {
-        let name = &self.abilities.common.library;
-        let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-        if is_plain && name.len() <= NAME_BYTES_MAX { name } else { "" }
+        &self.abilities.common.library
     }
 
     /// Returns true if the process can replace its instance of the library by a new one.

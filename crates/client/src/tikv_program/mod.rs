@@ -2,7 +2,7 @@
 //!
 //! In: the lines of the client protocol (`docs/clients.md`). Out: what the crate tells its
 //! application. Unlike [`crate::TikvClient`] and [`crate::TransactionalClient`], this works around
-//! none of the crate's bugs, and a panic ends the process.
+//! none of the crate's bugs, and a panic in a call ends the process.
 
 mod runtime;
 mod transactions;

@@ -137,6 +137,9 @@ pub(super) fn untested(abilities: &Abilities) -> Vec<String> {
     let options = TransactionOption::ALL.iter().filter(|it| !abilities.options.contains(it));
     // An episode chooses for itself which waits expire.
     let options = options.filter(|it| **it != TransactionOption::ShortWaits);
+    // This option only makes the model imitate a library, so no library can lack it.
+    let options =
+        options.filter(|it| **it != TransactionOption::ClientGo || abilities.library.is_none());
     let events = [
         (abilities.has_followers, "leader transfers (one store)"),
         (abilities.has_failpoints, "held requests (no failpoints)"),
