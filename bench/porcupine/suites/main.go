@@ -28,8 +28,8 @@ type output struct {
 
 var model = func(initial string) porcupine.Model {
 	return porcupine.Model{
-		Init: func() interface{} { return initial },
-		Step: func(state, in, out interface{}) (bool, interface{}) {
+		Init: func() any { return initial },
+		Step: func(state, in, out any) (bool, any) {
 			s, i, o := state.(string), in.(input), out.(output)
 			switch i.f {
 			case "read":
@@ -90,7 +90,7 @@ func load(path string, isEdn bool) []porcupine.Event {
 			}
 		}
 	} else {
-		for _, l := range bytes.Split(text, []byte("\n")) {
+		for l := range bytes.SplitSeq(text, []byte("\n")) {
 			if m := re.FindSubmatch(l); m != nil {
 				raws = append(raws, raw{string(m[1]), string(m[2]), string(m[3]), string(bytes.TrimSpace(m[4]))})
 			}
@@ -173,7 +173,7 @@ func main() {
 		n += len(h)
 		histories = append(histories, h)
 	}
-	for round := 0; round < 5; round++ {
+	for range 5 {
 		begun := time.Now()
 		valid, worst, worstFile := 0, time.Duration(0), ""
 		for i, h := range histories {

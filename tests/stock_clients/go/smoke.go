@@ -80,7 +80,7 @@ func health(ctx context.Context, pd string) {
 	}
 	expect(len(addresses) > 1, "stores", addresses)
 	for _, address := range addresses {
-		connection, err := grpc.DialContext(ctx, address, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		connection, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()))
 		must(err, "connect to "+address)
 		defer connection.Close()
 		request := &grpc_health_v1.HealthCheckRequest{}
