@@ -1,3 +1,5 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
@@ -10,7 +12,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,11 +45,11 @@ public final class Worker {
   private static final List<String> ARGUMENTS = List.of("key_only");
   private static final Gson JSON = new GsonBuilder().serializeNulls().create();
 
-  public static void main(String[] arguments) throws Exception {
+  static void main() throws Exception {
     // Libraries may print: stdout belongs to the protocol alone.
-    PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, "UTF-8");
+    var out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
     System.setOut(System.err);
-    var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    var in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     RawKVClient client = connect(JSON.fromJson(in.readLine(), JsonObject.class));
     out.println(
         JSON.toJson(Map.of("protocol", 1, "operations", OPERATIONS, "arguments", ARGUMENTS)));
@@ -98,10 +99,9 @@ public final class Worker {
   /** Returns the {@code value} of the answer {@code ok}. */
   private static JsonElement carryOut(
       RawKVClient client, String f, JsonElement key, JsonElement value) {
-    switch (f) {
-      case "get":
-        return text(client.get(bytes(key)));
-      case "put":
+    return switch (f) {
+      case "get" -> text(client.get(bytes(key)));
+      case "put" -> {
         if (value.isJsonObject()) {
           JsonObject expiring = value.getAsJsonObject();
           long ttl = Long.parseUnsignedLong(expiring.get("ttl_s").getAsString());
@@ -109,31 +109,35 @@ public final class Worker {
         } else {
           client.put(bytes(key), bytes(value));
         }
-        return JsonNull.INSTANCE;
-      case "delete":
+        yield JsonNull.INSTANCE;
+      }
+      case "delete" -> {
         client.delete(bytes(key));
-        return JsonNull.INSTANCE;
-      case "cas":
-        return cas(client, bytes(key), value.getAsJsonObject());
-      case "batch-get":
+        yield JsonNull.INSTANCE;
+      }
+      case "cas" -> cas(client, bytes(key), value.getAsJsonObject());
+      case "batch-get" -> {
         Map<ByteString, ByteString> found = new HashMap<>();
         client.batchGet(list(value)).forEach(it -> found.put(it.getKey(), it.getValue()));
         JsonArray pairs = new JsonArray();
         for (ByteString one : list(value)) {
           pairs.add(pair(one, Optional.ofNullable(found.get(one))));
         }
-        return pairs;
-      case "batch-put":
+        yield pairs;
+      }
+      case "batch-put" -> {
         Map<ByteString, ByteString> written = new HashMap<>();
         for (JsonElement one : value.getAsJsonArray()) {
           written.put(bytes(one.getAsJsonArray().get(0)), bytes(one.getAsJsonArray().get(1)));
         }
         client.batchPut(written);
-        return JsonNull.INSTANCE;
-      case "batch-delete":
+        yield JsonNull.INSTANCE;
+      }
+      case "batch-delete" -> {
         client.batchDelete(list(value));
-        return JsonNull.INSTANCE;
-      case "scan":
+        yield JsonNull.INSTANCE;
+      }
+      case "scan" -> {
         JsonObject range = value.getAsJsonObject();
         JsonArray scanned = new JsonArray();
         int limit = range.get("limit").getAsInt();
@@ -143,14 +147,15 @@ public final class Worker {
           JsonArray entry = pair(it.getKey(), Optional.of(it.getValue()));
           scanned.add(keyOnly ? entry.get(0) : entry);
         }
-        return scanned;
-      case "delete-range":
+        yield scanned;
+      }
+      case "delete-range" -> {
         JsonObject deleted = value.getAsJsonObject();
         client.deleteRange(bytes(deleted.get("start")), bytes(deleted.get("end")));
-        return JsonNull.INSTANCE;
-      default:
-        throw new UnsupportedOperationException("the worker has no " + f);
-    }
+        yield JsonNull.INSTANCE;
+      }
+      default -> throw new UnsupportedOperationException("the worker has no " + f);
+    };
   }
 
   private static JsonElement cas(RawKVClient client, ByteString key, JsonObject value) {
