@@ -1,14 +1,16 @@
 """Carries out operations of jepsen-tikv with a client from PyPI, `tikv-client` or `tikv-python`.
 
-    pip install tikv-client==0.0.4 tikv-python==0.1.1
-    jepsen-tikv test --client-command 'python3 clients/python/worker.py tikv-client'
+    pip install tikv-python==0.1.1
+    jepsen-tikv test --client-command 'python3 clients/python/worker.py tikv-python'
+
+`tikv-client` 0.0.4 is published only for Python 3.11, so this file must also run there.
 
 The protocol is in docs/clients.md: one line of JSON for each operation on stdin, one answer on stdout.
 """
 
 import json
 import sys
-from typing import Any, Optional
+from typing import Any
 
 COMMON = ["get", "put", "delete", "scan", "batch-get", "batch-put", "batch-delete", "delete-range"]
 
@@ -24,7 +26,7 @@ class TikvClient:
 
         self.client = RawClient.connect(session["pd"])
 
-    def get(self, key: bytes) -> Optional[bytes]:
+    def get(self, key: bytes) -> bytes | None:
         return self.client.get(key)
 
     def put(self, key: bytes, value: bytes) -> None:
@@ -57,7 +59,7 @@ class TikvPython:
 
         self.client = tikv.RawClient(session["pd"], atomic=session["atomic"])
 
-    def get(self, key: bytes) -> Optional[bytes]:
+    def get(self, key: bytes) -> bytes | None:
         return self.client.get(key)
 
     def put(self, key: bytes, value: bytes) -> None:
@@ -69,7 +71,7 @@ class TikvPython:
     def put_ttl(self, key: bytes, value: bytes, ttl_s: int) -> None:
         self.client.put(key, value, ttl=ttl_s)
 
-    def cas(self, key: bytes, expected: Optional[bytes], new: bytes) -> tuple[bool, Optional[bytes]]:
+    def cas(self, key: bytes, expected: bytes | None, new: bytes) -> tuple[bool, bytes | None]:
         result = self.client.compare_and_swap(key, expected, new)
         return result.swapped, result.previous
 
@@ -90,7 +92,7 @@ LIBRARIES = {"tikv-client": TikvClient, "tikv-python": TikvPython}
 READS = {"get", "batch-get", "scan"}
 
 
-def text(value: Optional[bytes]) -> Optional[str]:
+def text(value: bytes | None) -> str | None:
     return None if value is None else value.decode()
 
 

@@ -3,7 +3,7 @@
 //!
 //! The same clients carry out the operations of a run by the programs in `clients/`.
 //!
-//! The other programs are in `tests/stock_clients/`. Python's libraries are installed into a venv
+//! The other programs are in `tests/stock_clients/`. Each Python library is installed into a venv
 //! below `target/tmp`, which is used again; Go's program is built there.
 
 use crate::place::{
@@ -27,7 +27,11 @@ use std::{
 };
 use tokio::runtime::Runtime;
 
-const PYTHON_LIBRARIES: [&str; 2] = ["tikv-client==0.0.4", "tikv-python==0.1.1"];
+const PYTHON_LIBRARIES: [PythonLibrary; 2] = [
+    // This release has wheels only for Python 3.11, and no source distribution.
+    PythonLibrary { name: "tikv-client", version: "0.0.4", module: "tikv_client", python: "3.11" },
+    PythonLibrary { name: "tikv-python", version: "0.1.1", module: "tikv", python: "3.15" },
+];
 /// The number of acknowledged puts that show a client's progress.
 const PROGRESS: usize = 20;
 
@@ -72,21 +76,37 @@ fn must(command: &mut Command) {
     }
 }
 
-/// Returns a Python with both libraries.
-fn python() -> &'static Path {
-    static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
-        let _turn = lock("venv");
-        let venv = folder("venv");
-        let python = venv.join("bin/python");
-        let has_both = || succeed(Command::new(&python).args(["-c", "import tikv, tikv_client"]));
-        if has_both().is_err() {
-            must(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&venv));
-            must(Command::new(&python).args(["-m", "pip", "install", "-q"]).args(PYTHON_LIBRARIES));
-            has_both().expect("both libraries are installed");
+/// A client from PyPI, and the version of Python that runs it.
+struct PythonLibrary {
+    name: &'static str,
+    version: &'static str,
+    module: &'static str,
+    python: &'static str,
+}
+
+impl PythonLibrary {
+    /// Installs the library if necessary, and returns the interpreter of its venv.
+    fn interpreter(&self) -> PathBuf {
+        let Self { name, version, module, python } = self;
+        let _turn = lock(name);
+        let venv = folder(&format!("{name}-{version}-python{python}"));
+        let interpreter = venv.join("bin/python");
+        let mut import = Command::new(&interpreter);
+        import.args(["-c", &format!("import {module}")]);
+        if succeed(&mut import).is_err() {
+            let requirement = format!("{name}=={version}");
+            must(Command::new(format!("python{python}")).args(["-m", "venv", "--clear"]).arg(venv));
+            must(Command::new(&interpreter).args(["-m", "pip", "install", "-q", &requirement]));
+            must(&mut import);
         }
-        python
-    });
-    &PYTHON
+        interpreter
+    }
+
+    /// Returns the command for `--client-command`.
+    fn worker(&self) -> String {
+        let worker = workers().join("python/worker.py");
+        format!("{} {} {}", self.interpreter().display(), worker.display(), self.name)
+    }
 }
 
 /// Builds the Go program of this source, and returns its path.
@@ -133,9 +153,8 @@ fn java() -> String {
 
 /// Builds all programs of `clients/`, and returns their commands.
 pub(super) fn shipped_programs() -> [String; 4] {
-    let worker = workers().join("python/worker.py");
-    let of_python = |library| format!("{} {} {library}", python().display(), worker.display());
-    [of_python("tikv-client"), of_python("tikv-python"), go_worker().to_owned(), java()]
+    let [tikv_client, tikv_python] = PYTHON_LIBRARIES;
+    [tikv_client.worker(), tikv_python.worker(), go_worker().to_owned(), java()]
 }
 
 /// A client that writes until it is told to stop.
@@ -212,18 +231,20 @@ fn until_exit(process: &mut Child, name: &str) -> std::process::ExitStatus {
 #[test]
 #[ignore = "needs Python, Go and their registries"]
 fn stock_clients_do_everything_and_lose_nothing_while_a_leader_is_stopped() {
-    let (python, go) = (python(), go(&programs().join("go")));
+    let pythons = PYTHON_LIBRARIES.map(|library| (library.name, library.interpreter()));
+    let go = go(&programs().join("go"));
     let cluster = Cluster::up("--kv 3 --enable-ttl");
     let mut loads = Vec::new();
-    let of_python = |script: &str| {
+    let of_python = |python: &Path, script: &str, library: &str| {
         let mut command = Command::new(python);
-        command.arg(programs().join(script));
+        command.arg(programs().join(script)).arg(library).arg(&cluster.pd);
         command
     };
-    must(of_python("python_smoke.py").arg(&cluster.pd));
-    for library in ["tikv-client", "tikv-python"] {
-        let mut command = of_python("python_load.py");
-        loads.push(Load::start(library, command.arg(library).arg(&cluster.pd)));
+    for (library, python) in &pythons {
+        must(&mut of_python(python, "python_smoke.py", library));
+    }
+    for (library, python) in &pythons {
+        loads.push(Load::start(library, &mut of_python(python, "python_load.py", library)));
     }
     must(Command::new(&go).args(["smoke", &cluster.pd]));
     loads.push(Load::start("client-go", Command::new(&go).args(["load", &cluster.pd])));
@@ -252,13 +273,12 @@ fn stock_clients_do_everything_and_lose_nothing_while_a_leader_is_stopped() {
 #[test]
 #[ignore = "needs Python and PyPI"]
 fn python_clients_execute_a_run_in_which_a_leader_is_paused() {
-    let worker = workers().join("python/worker.py");
-    for library in ["tikv-client", "tikv-python"] {
-        let command = format!("{} {} {library}", python().display(), worker.display());
+    for library in PYTHON_LIBRARIES {
+        let command = library.worker();
         assert_valid(PAUSED_LEADER, &command);
         let (code, said) = outcome(&mut test(&Place::new(), API_V2, &command));
-        assert_eq!(code, Some(74), "{library}: {said}");
-        assert!(said.contains("speaks version 1 of TiKV's API only"), "{library}: {said}");
+        assert_eq!(code, Some(74), "{command}: {said}");
+        assert!(said.contains("speaks version 1 of TiKV's API only"), "{command}: {said}");
     }
 }
 

@@ -1,7 +1,7 @@
 """Writes with a Python client while its cluster is hurt, and reads back what was acknowledged.
 
-    pip install tikv-client==0.0.4 tikv-python==0.1.1
-    python python_load.py tikv-client 127.0.0.1:2379     # or: tikv-python
+    pip install tikv-python==0.1.1                       # or, on Python 3.11: tikv-client==0.0.4
+    python python_load.py tikv-python 127.0.0.1:2379     # or: tikv-client
 
 Every key is written once, so that a put which the client repeats by itself does no harm. Prints `acknowledged N` as it
 goes; when stdin ends, it reads every acknowledged key and says what it found. Exit code 0: each has its value.

@@ -1,16 +1,15 @@
-"""Drives a cluster with both of PyPI's clients, `tikv-client` 0.0.4 and `tikv-python`, as Python programs would.
+"""Drives a cluster with one of PyPI's clients, `tikv-client` or `tikv-python`, as Python programs would.
 
-    pip install tikv-client==0.0.4 tikv-python==0.1.1
-    python python_smoke.py 127.0.0.1:2379
+    pip install tikv-python==0.1.1                        # or, on Python 3.11: tikv-client==0.0.4
+    python python_smoke.py tikv-python 127.0.0.1:2379     # or: tikv-client
 """
 
 import sys
 
-import tikv
-from tikv_client import RawClient
-
 
 def old_client(endpoints):
+    from tikv_client import RawClient
+
     client = RawClient.connect(endpoints)
     client.put(b"py:a", b"1")
     assert client.get(b"py:a") == b"1"
@@ -24,6 +23,8 @@ def old_client(endpoints):
 
 
 def scan_all(endpoints, pairs):
+    from tikv_client import RawClient
+
     # This client's scans return nothing if the leader has moved: they pass over the region error in the answer, and
     # go on asking the former leader. So a scan that finds nothing is tried again by a client without routes.
     for last in (False, False, False, False, True):
@@ -38,6 +39,8 @@ def scan_all(endpoints, pairs):
 
 
 def pure_client(endpoints):
+    import tikv
+
     with tikv.RawClient(endpoints) as client:
         client.put(b"py:a", b"1")
         assert client.get(b"py:a") == b"1"
@@ -65,8 +68,9 @@ def pure_client(endpoints):
     print("tikv-python: every answer as expected")
 
 
+LIBRARIES = {"tikv-client": old_client, "tikv-python": pure_client}
+
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit("usage: python_smoke.py PD_ADDRESS...")
-    old_client(sys.argv[1:])
-    pure_client(sys.argv[1:])
+    if len(sys.argv) < 3 or sys.argv[1] not in LIBRARIES:
+        sys.exit(f"usage: python_smoke.py {'|'.join(LIBRARIES)} PD_ADDRESS...")
+    LIBRARIES[sys.argv[1]](sys.argv[2:])
