@@ -10,7 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-const VERSION: &str = "4.14.1";
+const VERSION: &str = "4.14.2";
 /// npm may take so long; a test does not wait for a network for ever.
 const PATIENCE: Duration = Duration::from_mins(3);
 

@@ -12,12 +12,14 @@ const NEIGHBOURS = 15;
 const CAUSE_REACH = 3;
 
 export class Scene {
+  /** @type {Selected} */
+  selected;
+
   /** @param {Run} run @param {View} asked @param {Scene} [previous] */
   constructor(run, asked, previous) {
     const view = withOpening(run, asked);
     this.run = run;
     this.view = view;
-    /** @type {Selected} */
     this.selected = previous?.selected.isFor(run, view)
       ? previous.selected
       : new Selected(run, view);
