@@ -77,7 +77,8 @@ check_requirements() {
 # Unpacks the archive again, so that the image and the checks get what a user downloads.
 build_archive() {
   local headers
-  cargo build --release --locked --features parquet --target "$target"
+  # By default musl-gcc wraps the distribution's compiler, which may be too old for C23.
+  REALGCC=${REALGCC:-gcc} cargo build --release --locked --features parquet --target "$target"
   packaging/archive.sh "$build_dir/$target/release/jepsen-tikv" "$target" "$work/dist" >/dev/null
   tar --extract --file "$work/dist/$name.tar.gz" --directory "$work"
   headers=$(readelf --program-headers --dynamic "$binary")

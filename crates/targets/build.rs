@@ -12,7 +12,8 @@ fn main() {
     let mut command = std::process::Command::new(compiler.path());
     // The library runs in the store, so it is shared even if the tester is static.
     command.args(compiler.args().iter().filter(|it| *it != "-static"));
-    command.args(["-std=gnu11", "-shared", "-fPIC", "-nostdlib", "-fno-stack-protector"]);
+    // C23, by the only name that GCC 13 on GitHub's runners has for it.
+    command.args(["-std=gnu2x", "-shared", "-fPIC", "-nostdlib", "-fno-stack-protector"]);
     if env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|it| it == "aarch64") {
         // Outlined atomics are in libgcc, which is not linked.
         command.arg("-mno-outline-atomics");

@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 // From this size on, musl's memcpy is used.
-#define LONG_COPY 1024
+constexpr size_t LONG_COPY = 1024;
 // With a constant width, this compiles to loads and stores.
 #define COPY(at, width) __builtin_memcpy((char *)to + (at), (const char *)from + (at), width)
 

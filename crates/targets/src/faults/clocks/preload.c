@@ -31,11 +31,12 @@ void *dlvsym(void *, const char *, const char *);
 #pragma weak dlvsym
 #pragma weak dlsym
 
-enum { MILLION = 1000000, BILLION = 1000000000 };
+constexpr int MILLION = 1'000'000;
+constexpr int BILLION = 1'000'000'000;
 /* musl-gcc does not see the kernel's headers. */
 enum { FUTEX_WAIT_BITSET = 9, FUTEX_PRIVATE_FLAG = 128, FUTEX_CLOCK_REALTIME = 256 };
 
-#define MAGIC UINT64_C(0x6a74636c6f636b31)
+constexpr uint64_t MAGIC = 0x6a74636c6f636b31;
 
 struct setting {
     int64_t offset_ms;
@@ -51,8 +52,8 @@ struct control {
     struct setting settings[256];
 };
 
-_Static_assert(offsetof(struct control, settings) == 24 && sizeof(struct setting) == 16,
-               "control.rs has the same layout");
+static_assert(offsetof(struct control, settings) == 24 && sizeof(struct setting) == 16,
+              "control.rs has the same layout");
 
 /* A period in which the raw clock has one rate. It is immutable once published. */
 struct segment {
@@ -63,7 +64,7 @@ struct segment {
 };
 
 /* An entry is reused only after hundreds of faults, when no call can still be reading it. */
-enum { SEGMENTS = 16384 };
+constexpr unsigned SEGMENTS = 16384;
 static struct segment segments[SEGMENTS];
 static _Atomic unsigned current_segment, last_segment;
 static _Atomic int64_t latest_raw_ns;
@@ -98,7 +99,7 @@ static long kernel(long number, long a, long b, long c, long d, long e, long f) 
     return -1;
 }
 
-__attribute__((constructor)) static void attach(void) {
+[[gnu::constructor]] static void attach() {
     if (!dlsym) return;
     next_gettime = dlsym(RTLD_NEXT, "clock_gettime");
     next_clockwait = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
@@ -126,7 +127,7 @@ static int true_time(clockid_t id, struct timespec *now) {
 }
 
 static int64_t true_ns(clockid_t id) {
-    struct timespec now = {0, 0};
+    struct timespec now = {};
     true_time(id, &now);
     return now.tv_sec * BILLION + now.tv_nsec;
 }
@@ -138,7 +139,7 @@ static int64_t lead_at(const struct segment *segment, int64_t now_ns) {
 
 /* A reading is taken before its segment is confirmed as current, and the next segment starts after
  * the change was seen. So no delay of the tester or of a thread can cause a jump. */
-static int64_t drifted_ns(void) {
+static int64_t drifted_ns() {
     for (;;) {
         unsigned index = current_segment;
         const struct segment *segment = &segments[index];
@@ -158,7 +159,7 @@ static int64_t drifted_ns(void) {
 }
 
 /* A CPU may read its counter slightly out of order, and TiKV panics on a negative duration. */
-static int64_t raw_ns(void) {
+static int64_t raw_ns() {
     int64_t now_ns = drifted_ns(), latest_ns = latest_raw_ns;
     while (latest_ns < now_ns) {
         if (atomic_compare_exchange_weak(&latest_raw_ns, &latest_ns, now_ns)) return now_ns;
@@ -172,7 +173,7 @@ static struct timespec shifted(struct timespec at, int64_t by_ms) {
 }
 
 static struct timespec wall_time(clockid_t id) {
-    struct timespec now = {0, 0};
+    struct timespec now = {};
     true_time(id, &now);
     struct setting *setting = &control->settings[control->current];
     if (!setting->was_read) setting->was_read = 1;
@@ -208,7 +209,7 @@ time_t time(time_t *result) {
  * deadline belongs to the nearer of the wall clock and the monotonic one. */
 static struct timespec true_deadline(struct timespec at) {
     int64_t offset_ms = control->settings[control->current].offset_ms;
-    int is_finite = at.tv_sec > INT64_MIN / 2 && at.tv_sec < INT64_MAX / 2;
+    bool is_finite = at.tv_sec > INT64_MIN / 2 && at.tv_sec < INT64_MAX / 2;
     if (offset_ms == 0 || !is_finite || at.tv_nsec < 0 || at.tv_nsec >= BILLION) return at;
     struct timespec converted = shifted(at, -offset_ms);
     long from_wall_s = labs(converted.tv_sec - true_ns(CLOCK_REALTIME) / BILLION);

@@ -13,7 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { BILLION = 1000000000, WAIT_NS = 20000000 };
+constexpr int BILLION = 1'000'000'000;
+constexpr int WAIT_NS = 20'000'000;
 
 static long true_ns(clockid_t id) {
     struct timespec now;
@@ -28,8 +29,8 @@ static long shown_ns(clockid_t id) {
 }
 
 /* Like jemalloc, this reads the clock before the library's constructor has run. */
-static void early(void) { shown_ns(CLOCK_MONOTONIC_RAW); }
-__attribute__((used, section(".preinit_array"))) static void (*run_early)(void) = early;
+static void early() { shown_ns(CLOCK_MONOTONIC_RAW); }
+[[gnu::used, gnu::section(".preinit_array")]] static void (*run_early)() = early;
 
 /* Reads a clock for ever, and aborts if the raw one is behind any thread's earlier reading. */
 static void *poll_clock(void *argument) {
@@ -41,7 +42,7 @@ static void *poll_clock(void *argument) {
             if (id == CLOCK_MONOTONIC_RAW && (latest = now) < before) abort();
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the deadline that it waited for. */
@@ -61,7 +62,7 @@ static long wait_briefly(const char *how, clockid_t id) {
         while (pthread_cond_clockwait(&condition, &mutex, id, &at) != ETIMEDOUT) {}
     } else {
         int word = 0, flag = id == CLOCK_REALTIME ? FUTEX_CLOCK_REALTIME : 0;
-        while (!syscall(SYS_futex, &word, FUTEX_WAIT_BITSET_PRIVATE | flag, 0, &at, NULL, -1)) {}
+        while (!syscall(SYS_futex, &word, FUTEX_WAIT_BITSET_PRIVATE | flag, 0, &at, nullptr, -1)) {}
         if (errno != ETIMEDOUT) abort();
     }
     return deadline;
@@ -71,14 +72,16 @@ static long run(const char *command, clockid_t id) {
     pthread_t thread;
     struct timeval now;
     if (!strcmp(command, "read")) return shown_ns(id);
-    if (!strcmp(command, "time")) return time(NULL) * BILLION;
-    if (!strcmp(command, "poll")) return pthread_create(&thread, NULL, poll_clock, (void *)(long)id);
+    if (!strcmp(command, "time")) return time(nullptr) * BILLION;
+    if (!strcmp(command, "poll")) {
+        return pthread_create(&thread, nullptr, poll_clock, (void *)(long)id);
+    }
     if (strcmp(command, "gettimeofday")) return wait_briefly(command, id);
-    gettimeofday(&now, NULL);
+    gettimeofday(&now, nullptr);
     return now.tv_sec * BILLION + now.tv_usec * 1000;
 }
 
-int main(void) {
+int main() {
     char command[16];
     clockid_t id;
     /* A wait that lasts as long as the offset fails the test. */

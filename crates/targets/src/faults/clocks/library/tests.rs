@@ -20,7 +20,7 @@ fn compiled(flags: &[&str]) -> (TempDir, PathBuf) {
     let (source, program) = (dir.path().join("reader.c"), dir.path().join("reader"));
     std::fs::write(&source, include_str!("reader.c")).expect("written");
     let mut cc = Command::new("cc");
-    cc.arg(source).args(flags).args(["-pthread", "-o"]).arg(&program);
+    cc.arg(source).args(flags).args(["-std=gnu2x", "-pthread", "-o"]).arg(&program);
     assert!(cc.status().expect("a C compiler").success());
     (dir, program)
 }
