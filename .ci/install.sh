@@ -37,10 +37,22 @@ unpack_from_apt() {
   mv "$root.new" "$root"
 }
 
+# require NAME VERSION COMMAND...: fails unless COMMAND prints that version or a later one. Debian's
+# packages of these toolchains are too old to install instead.
+require() {
+  local found
+  found=$("${@:3}" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | sed -n 1p) || true
+  printf '%s\n' "$2" "$found" | sort -CV || fail "install $1 $2 or later (found: ${found:-none})"
+}
+
+require_go() { require Go 1.27 go version; }
+
+require_node() { require Node.js 26 node --version; }
+
 # from_go PACKAGE@VERSION
 from_go() {
-  from_apt go:golang-go
-  GOTOOLCHAIN=auto GOBIN=$tools/bin go install "$1"
+  require_go
+  GOBIN=$tools/bin go install "$1"
 }
 
 # from_conda PROGRAM PACKAGE...: does nothing if PROGRAM is there.

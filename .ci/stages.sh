@@ -11,6 +11,13 @@ check_requirements() {
   real-tikv | kubernetes)
     [[ -x ${TIKV_SERVER:-} && -x ${PD_SERVER:-} ]] ||
       fail "the stage $1 needs the paths of both binaries in TIKV_SERVER and PD_SERVER"
+    ;;&
+  go | long | nightly | real-tikv) require_go ;;&
+  javascript | long | nightly) require_node ;;&
+  long | nightly)
+    require Python 3.15 python3.15 --version
+    require Java 25 javac --version
+    require Maven 3.10 mvn --batch-mode --version
     ;;
   esac
 }
@@ -46,7 +53,8 @@ stage_scripts() {
 
   # The clock library has no warnings, and no import that could allocate.
   local clocks=crates/targets/src/faults/clocks
-  local warnings=(-std=gnu11 -O2 -Wall -Wextra -Wconversion -Wshadow -Werror)
+  # gnu2x is C23, as in the build scripts.
+  local warnings=(-std=gnu2x -O2 -Wall -Wextra -Wconversion -Wshadow -Werror)
   cc "${warnings[@]}" -fsyntax-only $clocks/library/reader.c
   cc "${warnings[@]}" -shared -fPIC -nostdlib -fno-stack-protector $clocks/preload.c -o "$scratch/clocks.so"
   nm --dynamic --undefined-only "$scratch/clocks.so" >"$scratch/imports.txt"
@@ -60,7 +68,6 @@ stage_scripts() {
 
 # The tools are installed next to a copy of the scripts, so that the sources get no node_modules.
 stage_javascript() (
-  from_apt node:nodejs npm:npm
   explorer=crates/report/src/html/explorer
   cp -r $explorer/lint "$scratch/javascript"
   cp -r $explorer/scripts "$scratch/javascript"
@@ -104,10 +111,8 @@ stage_static() {
 }
 
 stage_go() (
-  from_apt go:golang-go
   cd clients/go || exit
-  # A distribution's Go, from 1.21 on, fetches the toolchain that go.mod asks for.
-  export GOTOOLCHAIN=auto GOFLAGS="-mod=readonly -buildvcs=false"
+  export GOFLAGS="-mod=readonly -buildvcs=false"
   unformatted=$("$(go env GOROOT)/bin/gofmt" -l .)
   [ -z "$unformatted" ] || { echo "gofmt would change: $unformatted" && exit 1; }
   # With the flags of the long tier, client-go is compiled only once.
@@ -162,10 +167,10 @@ stage_nightly() { long_tier "$(nightly_tests)"; }
 # Runs the tests of the long tier that match a filter.
 long_tier() {
   from_apt nft:nftables tc:iproute2 lsof:lsof ssh:openssh-client /usr/sbin/sshd:openssh-server \
-    /lib/systemd/systemd:systemd mkfs.ext4:e2fsprogs script:bsdutils node:nodejs npm:npm \
-    go:golang-go javac:default-jdk-headless mvn:maven c++:g++
+    /lib/systemd/systemd:systemd mkfs.ext4:e2fsprogs script:bsdutils
   command -v chromium chromium-browser google-chrome >/dev/null || apt_install chromium
-  python3 -c 'import ensurepip' 2>/dev/null || apt_install python3-venv
+  # PyPI's tikv-client is published only for this version.
+  python3.11 -c 'import ensurepip' 2>/dev/null || apt_install python3.11-venv
 
   local others='test(real_tikv::) | test(kubernetes::testbed::)' suites=$PWD/../shared/data/histories
   if [ -n "${JEPSEN_TIKV_HISTORY_SUITES:-}" ] || [ -d "$suites" ]; then
@@ -180,7 +185,7 @@ long_tier() {
 }
 
 stage_real-tikv() {
-  from_apt nft:nftables tc:iproute2 go:golang-go
+  from_apt nft:nftables tc:iproute2
   # Each core gets one cluster. Stores with debug information are large, so each also gets 10 GiB.
   local clusters
   clusters=$(awk '/^MemTotal:/ { print int($2 / 2^20 / 10) }' /proc/meminfo)
