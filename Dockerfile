@@ -7,7 +7,7 @@
 ARG BASE_IMAGE=docker.io/library/debian:trixie-slim
 
 # This image brings Rust and a C compiler, which is all that a build needs.
-FROM docker.io/library/rust:1.95-slim-bookworm AS build
+FROM docker.io/library/rust:1.100-slim-trixie AS build
 # The commit that --version prints. The context has no .git, so pass --build-arg JEPSEN_TIKV_COMMIT="$(git rev-parse HEAD)".
 ARG JEPSEN_TIKV_COMMIT
 WORKDIR /source

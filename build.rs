@@ -10,7 +10,7 @@ fn main() {
     println!("cargo:rerun-if-env-changed={VARIABLE}");
     let commit = env::var(VARIABLE).ok().filter(|it| !it.is_empty()).or_else(checked_out);
     println!("cargo:rustc-env=COMMIT={:.DIGITS$}", commit.as_deref().unwrap_or_default());
-    let commit = commit.map(|it| format!(" ({it:.DIGITS$})")).unwrap_or_default();
+    let commit = commit.map_or_default(|it| format!(" ({it:.DIGITS$})"));
     println!("cargo:rustc-env=VERSION_WITH_COMMIT={}{commit}", env!("CARGO_PKG_VERSION"));
     if env::var("TARGET").is_ok_and(|it| it == "x86_64-unknown-linux-musl") {
         replace_string_functions();
@@ -22,6 +22,8 @@ fn replace_string_functions() {
     println!("cargo:rerun-if-changed={source}");
     cc::Build::new()
         .file(source)
+        // C23, by the only name that GCC 13 on GitHub's runners has for it.
+        .std("gnu2x")
         .opt_level(2)
         // Otherwise the compiler may turn the loop of memcpy into a call of memcpy.
         .flag("-fno-builtin")

@@ -19,12 +19,10 @@ use crate::{
     commands::{catalogues, clients, preflight, results, running},
     failure::{Exit, Failure, ending, process_limit},
 };
-#[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 use std::process::ExitCode;
 use std::time::Duration;
 
 /// All of the program: reads the command line, does what it says, and tells how it ended.
-#[expect(clippy::disallowed_types, reason = "the program knows exit codes")]
 pub fn main() -> ExitCode {
     run_directory::tester::announce(env!("COMMIT"));
     targets::process::own_program::restore_name();

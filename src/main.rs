@@ -1,8 +1,6 @@
 //! The program `jepsen-tikv`. Its code is in the library beside this, so that fuzz targets can call
 //! the parsers.
 
-#![expect(clippy::disallowed_types, reason = "the program knows exit codes")]
-
 use std::process::ExitCode;
 
 /// musl's allocator has one lock for all threads. src/README.md compares the alternatives.

@@ -1,5 +1,5 @@
 //! The dependencies between the crates, as ARCHITECTURE.md lists them, checked against Cargo's own
-//! view. The bans on clocks, randomness and exit codes are lints: see `clippy.toml`.
+//! view. The bans on clocks, randomness and `exit` are lints: see `clippy.toml`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -187,6 +187,17 @@ fn the_checker_has_no_runtime_and_no_clock() {
             !edges["checker"].iter().any(|name| name == banned),
             "checker must not know {banned}"
         );
+    }
+}
+
+/// Clippy cannot ban the type, because the `main` that Rust generates for tests returns it.
+#[test]
+fn no_library_knows_exit_codes() {
+    for folder in ["checker", "crates", "histories", "nemesis"] {
+        for (file, code) in sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)) {
+            let mut words = code.split(|it: char| !it.is_alphanumeric());
+            assert!(!words.any(|word| word == "ExitCode"), "{file}: return an error or a verdict");
+        }
     }
 }
 

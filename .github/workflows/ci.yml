@@ -20,7 +20,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal --component rustfmt,clippy && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal --component rustfmt,clippy && rustup default 1.100
+      - uses: ./.github/toolchains
       - uses: actions/cache@v5
         with:
           path: |

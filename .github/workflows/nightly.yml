@@ -29,7 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - uses: actions/cache@v5
         with:
           path: |
@@ -146,10 +146,11 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - uses: taiki-e/install-action@v2
         with:
           tool: cargo-nextest@0.9.132
+      - uses: ./.github/toolchains
       - name: TiKV and PD
         run: |
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
@@ -169,10 +170,11 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - uses: taiki-e/install-action@v2
         with:
           tool: cargo-nextest@0.9.132
+      - uses: ./.github/toolchains
       - name: The slowest tests
         run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run nightly
 
@@ -182,7 +184,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - name: The quick tests
         run: .ci/run quick
       - name: Stalls, which depend on the architecture but are in the long tier
@@ -201,9 +203,9 @@ jobs:
       - name: Type-check the whole static binary
         run: |
           target=$(uname -m)-unknown-linux-musl
-          rustup toolchain install 1.95 --profile minimal --target "$target"
+          rustup toolchain install 1.100 --profile minimal --target "$target"
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
-          TARGET_CC=musl-gcc cargo +1.95 check --locked --features parquet --target "$target"
+          TARGET_CC=musl-gcc cargo +1.100 check --locked --features parquet --target "$target"
 
   # Property tests have a fixed seed everywhere else (tests/README.md).
   properties:
@@ -212,7 +214,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - name: Seed
         id: seed
         run: |

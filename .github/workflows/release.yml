@@ -26,9 +26,12 @@ jobs:
       - uses: actions/checkout@v7
       - name: Rust and musl
         run: |
-          rustup toolchain install 1.95 --profile minimal --target ${{ matrix.arch }}-unknown-linux-musl
-          rustup default 1.95
+          rustup toolchain install 1.100 --profile minimal --target ${{ matrix.arch }}-unknown-linux-musl
+          rustup default 1.100
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: packaging/release.sh "$TAG"
       - uses: actions/upload-artifact@v7
         with:

@@ -27,7 +27,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - name: Rust
-        run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - name: Build
         run: cargo build --release --locked
       - uses: actions/upload-artifact@v7

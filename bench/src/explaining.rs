@@ -48,7 +48,7 @@ pub fn print(files: &[PathBuf], operations: u64, repetitions: u32) -> Result<(),
         let [without, with] = measure(file, repetitions)?;
         let (share, growth) = (with / without - 1.0, smaller.map(|it| with / it));
         holds &= share <= SHARE_MAX && growth.is_none_or(|it| it <= 10.0 * GROWTH_MAX);
-        let growth = growth.map(|it| format!("{it:.1}")).unwrap_or_default();
+        let growth = growth.map_or_default(|it| format!("{it:.1}"));
         println!(
             "| {name} | {} | {} | {:.0} % | {growth} |",
             time(without),

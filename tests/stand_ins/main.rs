@@ -5,8 +5,6 @@
 //! and `playground` without TiKV. They honour addresses, directories, the log file, `max-replicas`,
 //! and, as far as the two profiles go, the length of a tick.
 
-#![expect(clippy::disallowed_types, reason = "a program of its own")]
-
 use clap::Parser;
 use cluster::{
     pd::{GroupConfig, MemberPlace, PdConfig},

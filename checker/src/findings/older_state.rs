@@ -116,7 +116,7 @@ impl<'a> Search<'a> {
         for (role, call) in others {
             finding.participants.extend(call.map(|call| self.participant(role, call)));
         }
-        let stale_by_ns = Some(stale_by_ns).filter(|_| !self.history.lacks_times);
+        let stale_by_ns = (!self.history.lacks_times).then_some(stale_by_ns);
         Some(Finding { stale_by_ns, older_state: Some(seen), ..finding })
     }
 

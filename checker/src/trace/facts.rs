@@ -57,7 +57,7 @@ impl Inquiry<'_> {
         let (calls, witness) = (self.sweep.calls, self.witness?);
         let fits = |write: usize| calls[self.at].step(calls[write].writes).is_some();
         let last = witness.last_write(calls, self.at).filter(|it| !fits(*it))?;
-        let mut source = Some(last).filter(|_| calls[self.at].writes != UNLIKE);
+        let mut source = (calls[self.at].writes != UNLIKE).then_some(last);
         while let Some(write) = source.filter(|it| !fits(*it)) {
             work.spend(1)?;
             source = witness.write_before(write);

@@ -189,7 +189,7 @@ impl History {
         options: &Options,
     ) -> Option<Counterexample> {
         let key = self.key(trace.key)?;
-        let mut open = trace.conflict(at).map(|it| it.accesses).unwrap_or_default();
+        let mut open = trace.conflict(at).map_or_default(|it| it.accesses);
         open.push(at);
         let mut part = BTreeSet::new();
         while let Some(index) = open.pop() {

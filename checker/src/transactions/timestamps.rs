@@ -428,7 +428,7 @@ impl<'a> Times<'a> {
         for _ in 0..UNKNOWN_IN_A_ROW_MAX {
             for (txn, write) in guessed.iter().copied().flat_map(written) {
                 let Some(newer) = versions.writer(versions.next[write as usize]) else { continue };
-                let known = Some(self.commits[newer as usize]).filter(|_| !is_guessed(newer));
+                let known = (!is_guessed(newer)).then_some(self.commits[newer as usize]);
                 let later = known.unwrap_or(first_seen[newer as usize]);
                 first_seen[txn as usize] = first_seen[txn as usize].min(later);
             }

@@ -104,8 +104,8 @@ impl Store {
         self.values = newest;
         self.commits.extend(held.iter().map(|key| ((*key).clone(), self.clock)));
         Some(Committed {
-            start_ts: Some(*start_ts).filter(|_| request.mode != Mode::Latest),
-            commit_ts: Some(self.clock).filter(|_| !held.is_empty()),
+            start_ts: (request.mode != Mode::Latest).then_some(*start_ts),
+            commit_ts: (!held.is_empty()).then_some(self.clock),
             for_update_ts: None,
             seen,
         })

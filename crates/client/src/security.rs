@@ -91,6 +91,7 @@ pub fn http_client(security: Option<&Security>) -> reqwest::ClientBuilder {
 
 /// Lets every user of rustls in this process use ring, which the HTTP library needs with TLS or
 /// without. A provider that was installed before stays.
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, which no server requires")]
 fn use_ring() {
     let _ = rustls::crypto::ring::default_provider().install_default();
 }

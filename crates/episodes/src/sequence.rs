@@ -72,7 +72,7 @@ pub(crate) fn rows(trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
                 else {
                     continue;
                 };
-                let response = call.response.as_ref().map(response).unwrap_or_default();
+                let response = call.response.as_ref().map_or_default(response);
                 of(call.client, remark(format!("request {number} returns: {response}")))
             }
             Event::Call(_) | Event::Ended(_) => continue,
@@ -159,7 +159,7 @@ fn of_call(call: &Call, returns_later: bool) -> SequenceRow {
     let response = match call.fate {
         Fate::Fails(error) | Fate::Refused(error) => error.name().into(),
         _ if returns_later => String::new(),
-        _ => call.response.as_ref().map(response).unwrap_or_default(),
+        _ => call.response.as_ref().map_or_default(response),
     };
     SequenceRow { request: request(&call.request), response, remark, ..SequenceRow::default() }
 }
@@ -196,7 +196,7 @@ fn response(response: &Response) -> String {
         (None, false) => format!("{} absent", read.key),
     }));
     parts.extend(response.locks.iter().map(|lock| {
-        let key = lock.key.map(|key| format!("{key}:")).unwrap_or_default();
+        let key = lock.key.map_or_default(|key| format!("{key}:"));
         let mode = if lock.is_async { " async" } else { "" };
         format!("lock {key}{} start_ts={}{mode}", lock.op.name(), lock.start_ts)
     }));
@@ -219,7 +219,7 @@ fn timestamps(all: &BTreeMap<Ts, u64>) -> impl Iterator<Item = String> {
 /// Describes the MVCC records of a key, newest first.
 pub(crate) fn records(records: &[Record]) -> String {
     let record = |it: &Record| {
-        let value = it.value.as_ref().map(|value| format!(" {value}")).unwrap_or_default();
+        let value = it.value.as_ref().map_or_default(|value| format!(" {value}"));
         let overlap = if it.has_overlapped_rollback { " with overlapped rollback" } else { "" };
         match it.op {
             None => format!("value{value} start_ts={}", it.start_ts),

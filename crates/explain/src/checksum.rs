@@ -49,7 +49,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
         let suspects: BTreeSet<u64> = crashed.chain(leader).collect();
         let events = suspects.iter().flat_map(|it| unchecked(timeline, *it, to.region, crashed_ns));
         let events = events.collect();
-        let leader = leader.map(|it| format!(", store-{it},")).unwrap_or_default();
+        let leader = leader.map_or_default(|it| format!(", store-{it},"));
         let reason = format!(
             "no third replica's result shows whether the leader{leader} or a follower is wrong"
         );

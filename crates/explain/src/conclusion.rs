@@ -42,7 +42,7 @@ impl Conclusion<'_, '_> {
     /// What the store of a lead did.
     fn part(&self, (fact, side): Circumstance) -> String {
         let did = if side == Side::Read { self.served } else { "responded to the write" };
-        let event = self.own.event((fact, side)).map(dated).unwrap_or_default();
+        let event = self.own.event((fact, side)).map_or_default(dated);
         let times = self.own.event((fact, side)).zip(self.example.write.as_ref());
         let is_early = times.is_some_and(|(event, write)| event.at_ns < write.end_ns);
         match fact {

@@ -120,7 +120,7 @@ fn transaction_step<'a>(
 ) -> Option<(Step, Request<'a>)> {
     let it = scene.case.timeline.operation(write.operation)?;
     let held = write.leaves.iter().position(|it| *it);
-    let held = held.map(|at| format!(" {}", shown(&difference.replicas[at].1))).unwrap_or_default();
+    let held = held.map_or_default(|at| format!(" {}", shown(&difference.replicas[at].1)));
     let text = if write.is_delete { "txn: delete".into() } else { format!("txn: write{held}") };
     Some(step(text, Some(it.client), it.finish_ns, scene.request(&difference.key.0, it)))
 }

@@ -52,7 +52,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
             let other = it.store.filter(|_| it.store != store);
             let who = other.map_or_else(|| "it".into(), |id| format!("store-{id}"));
             let place = it.region.filter(|_| !matches!(it.kind, Kind::Split | Kind::Merged));
-            let place = place.map(|id| format!(" in region {id}")).unwrap_or_default();
+            let place = place.map_or_default(|id| format!(" in region {id}"));
             format!(
                 " {} after {who} {}{place}",
                 length(crashed_ns.saturating_sub(it.at_ns)),
@@ -63,7 +63,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
         (None, None) => "; the region is not known".into(),
     };
     let others = (!exit.others.is_empty()).then(|| stores(exit.others.iter().copied()));
-    let others = others.map(|it| format!("; {it} crashed in the same way")).unwrap_or_default();
+    let others = others.map_or_default(|it| format!("; {it} crashed in the same way"));
     to.conclusion = format!("the evidence points to {process}, which {did}{when}{others}");
 }
 

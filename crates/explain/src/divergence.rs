@@ -38,7 +38,7 @@ pub(crate) fn add(scene: &Scene<'_>, all: &mut Vec<Explanation>) {
         && was_read
     {
         // The wrong responses say more than a divergence that names no store, or another.
-        let key = diverged.key.map(|key| format!(", such as {key}")).unwrap_or_default();
+        let key = diverged.key.map_or_default(|key| format!(", such as {key}"));
         first.also.push(format!("{}{key}: {}", diverged.headline, diverged.sentence));
         first.findings.extend(diverged.findings);
         first.details.extend(diverged.details);

@@ -137,7 +137,7 @@ pub(crate) fn steps(scene: &Scene<'_>, example: &Example<'_, '_>) -> Vec<Step> {
 
 /// Says what a response was.
 fn response(scene: &Scene<'_>, trace: &KeyTrace<'_>, read: &Access) -> String {
-    let name = |state: Option<State>| state.map(|it| trace.name(it)).unwrap_or_default();
+    let name = |state: Option<State>| state.map_or_default(|it| trace.name(it));
     let (who, found) = (client(read), name(read.found));
     match (scene.access(trace.key, read).name, read.found) {
         _ if read.is_negated => format!("{who}'s CAS from {found} failed"),
@@ -154,7 +154,7 @@ fn response(scene: &Scene<'_>, trace: &KeyTrace<'_>, read: &Access) -> String {
 pub(crate) fn sentence(scene: &Scene<'_>, example: &Example<'_, '_>, symptom: Symptom) -> String {
     let incident = example.incident;
     let (trace, read) = (incident.trace, incident.first());
-    let name = |state: Option<State>| state.map(|it| trace.name(it)).unwrap_or_default();
+    let name = |state: Option<State>| state.map_or_default(|it| trace.name(it));
     let (saw, found) = (response(scene, trace, read), name(read.found));
     if let Blame::Either { reads, assumed } = &incident.wrong.blame {
         let other = response(scene, trace, &trace.accesses[reads[0]]);
@@ -178,8 +178,7 @@ pub(crate) fn sentence(scene: &Scene<'_>, example: &Example<'_, '_>, symptom: Sy
         }
         (Symptom::FailedWrite, Some(it), _) => {
             let error = scene.access(trace.key, it).error;
-            let error =
-                error.map(|it| format!(" ({})", shortened(it, ERROR_MAX))).unwrap_or_default();
+            let error = error.map_or_default(|it| format!(" ({})", shortened(it, ERROR_MAX)));
             format!("{}'s write of that value was reported as failed{error}", client(it))
         }
         (Symptom::DoubleCas, Some(it), _) => {
@@ -227,7 +226,7 @@ fn garbage(incident: &Incident<'_>, found: &str) -> String {
 
 fn replaced(scene: &Scene<'_>, incident: &Incident<'_>, write: &Access) -> String {
     let (read, who) = (incident.first(), client(write));
-    let value = write.wrote.map(|it| incident.trace.name(it)).unwrap_or_default();
+    let value = write.wrote.map_or_default(|it| incident.trace.name(it));
     let did = match write.call {
         _ if write.client.is_none() => {
             return format!("the key started with {value} and no client had deleted it");

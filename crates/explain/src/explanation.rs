@@ -185,7 +185,7 @@ impl Explanation {
     /// The example and the conclusion in one line, for tables and messages.
     pub fn in_one_line(&self) -> String {
         let key = self.key.as_ref().filter(|_| !self.example.is_empty());
-        let key = key.map(|key| format!("key {key}: ")).unwrap_or_default();
+        let key = key.map_or_default(|key| format!("key {key}: "));
         let is_pointed =
             (self.store.is_some() || !self.suspects.is_empty()) && !self.conclusion.is_empty();
         let conclusion = if is_pointed { format!("; {}", self.conclusion) } else { String::new() };

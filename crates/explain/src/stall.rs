@@ -54,7 +54,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, stall: &Stall) {
     to.repeated = inquiry.repeated(&found.stores, to.region);
     to.example = Vec::from_iter(to.region.and_then(|it| inquiry.unserved(it)));
 
-    let cited = to.store.map(|it| inquiry.last_restart(it)).unwrap_or_default();
+    let cited = to.store.map_or_default(|it| inquiry.last_restart(it));
     let events = evidence::during(scene, inquiry.listed_span(), |it| match it.region {
         None => true,
         Some(_) => it.region == to.region,
@@ -286,7 +286,7 @@ impl<'a> Inquiry<'a, '_> {
         let belief = timeline.role(store, region, it.finish_ns.unwrap_or(it.invoke_ns));
         let outcome = if it.outcome == Outcome::Fail { "failed" } else { "unknown" };
         let error = it.error.as_deref().and_then(|it| it.split(':').next());
-        let error = error.map(|it| format!(": {}", shortened(it, ERROR_MAX))).unwrap_or_default();
+        let error = error.map_or_default(|it| format!(": {}", shortened(it, ERROR_MAX)));
         Some(Step {
             part: Part::Context,
             operation: it.event,

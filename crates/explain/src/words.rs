@@ -25,7 +25,7 @@ pub(crate) fn stores(all: impl IntoIterator<Item = u64>) -> String {
 
 /// What a server kept logging.
 pub fn repetition(it: &Repetition) -> String {
-    let about = it.region.map(|id| format!(" for region {id}")).unwrap_or_default();
+    let about = it.region.map_or_default(|id| format!(" for region {id}"));
     // Lines count as the same if only their numbers differ.
     let like = if it.log.text.contains(|it: char| it.is_ascii_digit()) { ", first as" } else { "" };
     let (times, since) = (count(it.times), moment(it.since_ns));

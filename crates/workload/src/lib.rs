@@ -631,7 +631,7 @@ mod tests {
             requests.filter_map(end).collect::<std::collections::BTreeSet<_>>()
         };
         let own = Workload::new(&stock, ApiVersion::V1, 3).on(&TargetConfig::Embedded);
-        assert!(ends(own).len() == 3);
+        assert_eq!(ends(own).len(), 3);
         let others = TargetConfig::Attach(plan::config::AttachConfig::local("127.0.0.1:2379"));
         assert_eq!(ends(Workload::new(&stock, ApiVersion::V1, 3).on(&others)).len(), 1);
     }

@@ -222,7 +222,7 @@ impl<'a> Parser<'a> {
         mut tape: Option<&mut Tape>,
     ) -> Result<NodeId, EdnError> {
         self.at += 1;
-        let id = tape.as_mut().map(|tape| tape.open(kind)).unwrap_or_default();
+        let id = tape.as_mut().map_or_default(|tape| tape.open(kind));
         let (mut elements, mut last) = (0, self.at);
         loop {
             match (self.peek_at(depth)?.ok_or(EdnError::Torn)?, tape.as_deref_mut()) {

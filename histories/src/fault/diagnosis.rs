@@ -63,7 +63,7 @@ pub struct ExitDiagnosis {
 impl ExitDiagnosis {
     /// The message followed by its source location.
     pub fn quote(&self) -> Option<String> {
-        let location = self.location.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
+        let location = self.location.as_ref().map_or_default(|it| format!(" ({it})"));
         self.message.as_ref().map(|message| format!("{message}{location}"))
     }
 }

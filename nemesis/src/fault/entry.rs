@@ -184,7 +184,7 @@ impl Fault {
 impl Verb {
     /// Returns its sizes by their names in a plan.
     pub fn parameters(self) -> Map<String, Value> {
-        self.tagged().map(|(_, fields)| fields).unwrap_or_default()
+        self.tagged().map_or_default(|(_, fields)| fields)
     }
 
     /// Returns the same action with these sizes. The error names one that is missing or wrong.

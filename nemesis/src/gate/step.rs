@@ -86,7 +86,7 @@ impl Step {
                 let of_servers = links.filter(|it| !it.contains(&NetworkPlace::Client));
                 (Harm::Impaired, of_servers.flatten().collect())
             }
-            _ => (Harm::Impaired, scope.map(|it| it.others.clone()).unwrap_or_default()),
+            _ => (Harm::Impaired, scope.map_or_default(|it| it.others.clone())),
         };
         victims.extend(scope.iter().flat_map(|it| &it.victims));
         victims.sort_unstable();

@@ -242,6 +242,7 @@ async fn a_port_in_use_is_said_so() {
 
 /// The library requires a TLS provider, though nothing here needs it.
 fn http() -> reqwest::Client {
+    #[expect(deprecated, reason = "the tester uses ring too")]
     let _ = rustls::crypto::ring::default_provider().install_default();
     reqwest::Client::builder().no_proxy().build().expect("a client")
 }

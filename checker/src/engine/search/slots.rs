@@ -279,7 +279,7 @@ fn implies(one: &Call, other: &Call) -> bool {
         return false;
     }
     let seen = Some(one.expects).filter(|value| *value < IMPOSSIBLE && unlike(one).is_none());
-    let made = Some(one.writes).filter(|_| !one.is_read());
+    let made = (!one.is_read()).then_some(one.writes);
     let mut values = seen.into_iter().chain(made);
     match unlike(other) {
         Some(unlike_other) => {

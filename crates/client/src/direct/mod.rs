@@ -523,8 +523,7 @@ impl Refusal {
         let mut message = pairs
             .iter()
             .find_map(|pair| pair.error.as_ref())
-            .map(|error| format!("{}{}", error.retryable, error.abort))
-            .unwrap_or_default();
+            .map_or_default(|error| format!("{}{}", error.retryable, error.abort));
         Self::of(region_error, &mut message)
     }
 }

@@ -153,7 +153,7 @@ impl DirectClient {
             &log,
             send,
             |(region_error, error, _)| {
-                let mut message = error.as_ref().map(|it| format!("{it:?}")).unwrap_or_default();
+                let mut message = error.as_ref().map_or_default(|it| format!("{it:?}"));
                 Refusal::of(region_error, &mut message)
             },
         );

@@ -119,6 +119,7 @@ impl TikvClient {
         }
     }
 
+    #[expect(clippy::result_large_err, reason = "the error is tikv-client's")]
     async fn connect(&self) -> Result<Handles, tikv_client::Error> {
         let TikvClientOptions { rpc_timeout, security, api_version, .. } = &self.options;
         let config = crate_config(*rpc_timeout, security.as_ref(), *api_version);

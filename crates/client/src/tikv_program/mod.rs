@@ -4,6 +4,8 @@
 //! application. Unlike [`crate::TikvClient`] and [`crate::TransactionalClient`], this works around
 //! none of the crate's bugs, and a panic in a call ends the process.
 
+#![expect(clippy::result_large_err, reason = "the error is tikv-client's")]
+
 mod runtime;
 mod transactions;
 

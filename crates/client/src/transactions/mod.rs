@@ -18,6 +18,7 @@
 //!   itself.
 
 #![expect(clippy::disallowed_types, reason = "tikv-client is not simulated")]
+#![expect(clippy::result_large_err, reason = "the error is tikv-client's")]
 
 mod fate;
 

@@ -67,10 +67,15 @@ impl Certificates {
     fn http_server(&self) -> TlsAcceptor {
         let mut roots = RootCertStore::empty();
         roots.add(self.ca.der().clone()).expect("an authority");
-        let verifier = WebPkiClientVerifier::builder(Arc::new(roots)).build().expect("a verifier");
+        #[expect(deprecated, reason = "the tester uses ring too")]
+        let provider = Arc::new(tokio_rustls::rustls::crypto::ring::default_provider());
+        let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone());
+        let verifier = verifier.build().expect("a verifier");
         let chain: Vec<CertificateDer<'static>> = vec![self.leaf.der().clone()];
         let key = PrivateKeyDer::try_from(self.key.serialize_der()).expect("a key");
-        let config = ServerConfig::builder()
+        let config = ServerConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()
+            .expect("versions")
             .with_client_cert_verifier(verifier)
             .with_single_cert(chain, key)
             .expect("a server");

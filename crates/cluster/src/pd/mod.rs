@@ -159,7 +159,7 @@ async fn serve_until(
         cluster_id = begin(&shell) => cluster_id,
         () = &mut until => return Ok(()),
     };
-    let places = config.group.map(|group| group.members).unwrap_or_default();
+    let places = config.group.map_or_default(|group| group.members);
     let own = places.iter().find(|member| member.name == config.name);
     let member = Member {
         id: own.map_or_else(|| shell.view(|core, _| core.member_id()), MemberPlace::id),
@@ -211,7 +211,7 @@ fn routes(shell: &Arc<Shell>, member: Member, own: IpAddr) -> Routes {
 fn program_folder() -> String {
     let program = std::env::current_exe().ok();
     let folder = program.as_deref().and_then(std::path::Path::parent);
-    folder.map(|folder| folder.display().to_string()).unwrap_or_default()
+    folder.map_or_default(|folder| folder.display().to_string())
 }
 
 /// Lets time pass for the core, for ever.

@@ -195,7 +195,7 @@ impl Placement {
     /// Begins or continues a member on its log.
     fn join(&mut self, id: u64, world_us: u64, seed: u64) {
         let log = self.saved_log.clone();
-        let voters = log.as_ref().map(|log| log.voters.clone()).unwrap_or_default();
+        let voters = log.as_ref().map_or_default(|log| log.voters.clone());
         let moment = (world_us / 1_000, self.settings.timing.pd_tick_ms, seed);
         let mut member = Member::new(id, voters, log, moment);
         self.part = Some(GroupPart {

@@ -128,7 +128,7 @@ impl SimulatedStore {
 
     /// The newest epochs that any of its processes has applied.
     pub fn newest_epochs(&self) -> NewestEpochs {
-        let mut epochs = self.node.as_ref().map(Node::newest_epochs).unwrap_or_default();
+        let mut epochs = self.node.as_ref().map_or_default(Node::newest_epochs);
         epochs.merge(&self.earlier_epochs);
         epochs
     }

@@ -129,7 +129,7 @@ impl Engine {
     /// Counts the commits, and checks that none is missing.
     fn count_commits(&self) -> Result<(), StoreError> {
         let found = self.keyspace.get(COMMITS_KEY).map_err(|error| self.broken(&error))?;
-        let number = |bytes: &[u8]| bytes.try_into().map(u64::from_be_bytes).unwrap_or_default();
+        let number = |bytes: &[u8]| bytes.try_into().map_or_default(u64::from_be_bytes);
         let found = found.map_or(0, |bytes| number(&bytes));
         let mut synced = [0; 8];
         // A new store has an empty file.

@@ -102,7 +102,7 @@ impl Request {
         let Self { server, method, path, body } = self;
         let base = if *server == Server::Pd { "$PD/pd/api/v1" } else { "$TIKV" };
         let method = if *method == "GET" { String::new() } else { format!(" -X {method}") };
-        let body = body.as_ref().map(|it| format!(" -d '{it}'")).unwrap_or_default();
+        let body = body.as_ref().map_or_default(|it| format!(" -d '{it}'"));
         format!("curl{method} {base}'/{path}'{body}").replace("''", "")
     }
 }

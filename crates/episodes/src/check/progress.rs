@@ -96,7 +96,7 @@ fn of_errors(trace: &Trace) -> Vec<Violation> {
         };
         let symptom =
             if client.kind == Kind::Gc { Symptom::GcFails } else { Symptom::UnexpectedError };
-        let reason = error.reason.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
+        let reason = error.reason.as_ref().map_or_default(|it| format!(" ({it})"));
         let detail = format!("{} failed with {}{reason}", call.request.method.name(), error.name);
         let (subject, sentence) =
             (Subject::of_call(call).at(returns[event]), format!("{}'s {detail}", client.name));

@@ -200,7 +200,7 @@ pub(super) fn expected_sum(model: &Model<'_>, call: &Call) -> (Checksum, u64) {
     for key in written_keys(model, call) {
         match model.visible(call, key) {
             [only] if !only.admits(call, Seen::Absent) => {
-                let value = only.value.map(|it| it.bytes_for(key)).unwrap_or_default();
+                let value = only.value.map_or_default(|it| it.bytes_for(key));
                 sum.add(Checksum::of(&[prefix, &keys.key(key), &value].concat()));
             }
             all => uncertain += u64::from(all.iter().any(|it| it.admits(call, Seen::Present))),

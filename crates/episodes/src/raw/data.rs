@@ -43,7 +43,7 @@ impl Keys {
         }
         // The first byte of a padding stays below that of `end`.
         let padding =
-            [b'-'].into_iter().chain(std::iter::repeat(if shape.binary { 0xff } else { b'-' }));
+            std::iter::once(b'-').chain(std::iter::repeat(if shape.binary { 0xff } else { b'-' }));
         let prefix = start.iter().copied().chain(padding.take(shape.padding as usize)).collect();
         Self { start, prefix, is_binary: shape.binary }
     }

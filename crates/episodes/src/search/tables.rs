@@ -128,7 +128,7 @@ impl Style {
             }
             Focus::Diagnostics => steps.push(Step::Inspect { key }),
             Focus::Flashback => {
-                let to = moments(trace).choose(rng).map(|it| it.0).unwrap_or_default();
+                let to = moments(trace).choose(rng).map_or_default(|it| it.0);
                 steps.push(Step::Flashback { to, repeats: rng.random_bool(0.2) });
                 // The other paths must agree with it.
                 self.focus = Focus::Read(

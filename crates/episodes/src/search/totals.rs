@@ -127,7 +127,7 @@ pub(super) fn shortfall(totals: &Totals) -> Option<String> {
     let Totals { episodes, crashed, abandoned, .. } = *totals;
     (crashed.saturating_add(abandoned) > episodes.saturating_sub(crashed)).then(|| {
         let all = episodes.saturating_add(abandoned);
-        let why = totals.abandoned_because.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
+        let why = totals.abandoned_because.as_ref().map_or_default(|it| format!(": {it}"));
         format!("of {all} episodes, {crashed} crashed a server and {abandoned} were abandoned{why}")
     })
 }

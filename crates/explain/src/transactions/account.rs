@@ -107,7 +107,7 @@ impl<'a> Account<'a> {
         let (own, other) = (&log.all[own], &log.all[other]);
         let [start, commit, earlier] =
             [own.start_ts, own.commit_ts, other.commit_ts].map(|it| self.ts(it));
-        let key = it.key.map(|it| self.key(it)).unwrap_or_default();
+        let key = it.key.map_or_default(|it| self.key(it));
         match it.rule {
             Rule::TimestampsWentBack => {
                 let issued = issued_ts(other, log.is_two_phase);
@@ -185,7 +185,7 @@ impl<'a> Account<'a> {
             }
             Rule::UnplacedWrite => format!(
                 "{saw}, but {other}'s write of {} has no place: from before {other} began until after that timestamp, each writer of that key read the previous one's version. Either {other} never committed, or that write was lost or missed",
-                it.unplaced_key.map(|it| self.key(it)).unwrap_or_default()
+                it.unplaced_key.map_or_default(|it| self.key(it))
             ),
             _ => missed + later,
         }

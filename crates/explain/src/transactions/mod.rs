@@ -61,7 +61,7 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let found = &anomaly.counterexample;
     let shown: Option<Vec<usize>> = found.operations.iter().map(|it| log.find(*it)).collect();
     let Some(mut shown) = shown else { return Some(it) };
-    let mut involved = breach.map(Breach::involved).unwrap_or_default();
+    let mut involved = breach.map_or_default(Breach::involved);
     let aborted = breach.and_then(|it| aborted::find(scene, versions, it, &breaches));
     involved.extend(aborted.as_ref().map(|it| it.txn));
     shown.extend(involved.difference(&shown.iter().copied().collect()));

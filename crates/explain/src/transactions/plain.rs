@@ -29,7 +29,7 @@ pub(super) fn sentence(scene: &Scene<'_>, versions: &Versions<'_>, breach: &Brea
         ),
         Rule::UnplacedWrite => format!(
             "{own} read what {other} wrote to {key}, but the writers of {} lacked the rest of that transaction",
-            breach.unplaced_key.map(name).unwrap_or_default()
+            breach.unplaced_key.map_or_default(name)
         ),
         _ if is_same_client => format!("{own} missed its own write to {key}"),
         _ => format!("{own} missed what {other} wrote to {key}"),

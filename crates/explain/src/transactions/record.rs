@@ -26,7 +26,7 @@ impl RequestRecord for RunDirectory {
 
     fn of_transaction(&self, start_ts: u64) -> Vec<Request> {
         let found = read(self, &[start_ts.to_string()], |request| request.start_ts == start_ts);
-        found.map(|(_, requests)| requests).unwrap_or_default()
+        found.map_or_default(|(_, requests)| requests)
     }
 }
 

@@ -158,7 +158,7 @@ fn protobuf_length(tokens: &[&str]) -> usize {
     };
     let is_nested = |field: &[&str]| is_name(field[0]) && field[1].starts_with("{ ");
     let mut fields = 0;
-    for field in tokens.chunks_exact(2) {
+    for field in tokens.as_chunks::<2>().0 {
         let is_named = field[0].strip_suffix(':').is_some_and(is_name);
         let is_empty = fields > 0 && is_name(field[0]) && field[1] == "{}";
         if !(is_named && is_scalar(field[1]) || is_nested(field) || is_empty) {

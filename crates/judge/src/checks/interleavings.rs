@@ -210,7 +210,7 @@ fn gap(totals: Option<&Totals>) -> Option<findings::Finding> {
     let Some(totals @ Totals { episodes, incomplete, trouble, stopped_by, .. }) = totals else {
         return Some(missing("the run of episodes did not end"));
     };
-    let why = trouble.as_ref().map(|why| format!(": {why}")).unwrap_or_default();
+    let why = trouble.as_ref().map_or_default(|why| format!(": {why}"));
     let were = if *episodes == 1 { "episode was" } else { "episodes were" };
     let counts = format!("{episodes} {were} checked, and {incomplete} did not end{why}");
     let dropped = totals.abandoned_because.as_ref().filter(|it| it.starts_with(NO_REGION_CHANGE));

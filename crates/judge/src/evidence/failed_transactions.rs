@@ -39,8 +39,7 @@ pub(crate) fn add_errors(anomalies: &mut [Anomalous], open: impl FnOnce() -> Opt
 
 /// The event that invoked the failed transaction of an aborted read.
 fn failed(anomaly: &Anomalous) -> Option<u64> {
-    let found =
-        Some(&anomaly.counterexample).filter(|_| anomaly.kind == AnomalyKind::AbortedRead)?;
+    let found = (anomaly.kind == AnomalyKind::AbortedRead).then_some(&anomaly.counterexample)?;
     let mut originals = found.operations.iter();
     let mut open: BTreeMap<Process, u64> = BTreeMap::new();
     for event in &found.events {

@@ -47,7 +47,7 @@ impl EndedEarly {
 
     /// The finding of a run that was interrupted.
     pub(crate) fn finding(self) -> Option<Finding> {
-        let of = self.of_ms.map(|ms| format!(" of {:.0}", ms as f64 / 1e3)).unwrap_or_default();
+        let of = self.of_ms.map_or_default(|ms| format!(" of {:.0}", ms as f64 / 1e3));
         let sentence =
             format!("the run was interrupted after {:.0}{of} s", self.after_ms as f64 / 1e3);
         let mut finding = Finding::new(Kind::Interrupted, "interrupted", sentence);

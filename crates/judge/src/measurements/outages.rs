@@ -183,7 +183,7 @@ impl Outages {
             return;
         }
         let begun = self.begun.remove(&fault).filter(|_| step.get(field::ERROR).is_none());
-        for loss in begun.map(|it| losses(&it, step)).unwrap_or_default() {
+        for loss in begun.map_or_default(|it| losses(&it, step)) {
             if self.active.len() == ACTIVE_MAX {
                 break;
             }

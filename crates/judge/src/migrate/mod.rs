@@ -70,6 +70,6 @@ fn complete_explanations(verdict: &mut Verdict) {
             .find(|fresh| fresh.name == stored.name && fresh.findings == stored.findings);
         let plain_name = stored.title().or(same.map(|fresh| fresh.plain_name.clone()));
         stored.plain_name = plain_name.unwrap_or_else(|| stored.name.replace('-', " "));
-        stored.details = same.map(|fresh| fresh.details.clone()).unwrap_or_default();
+        stored.details = same.map_or_default(|fresh| fresh.details.clone());
     }
 }

@@ -125,7 +125,7 @@ struct Listeners {
 
 impl Listeners {
     fn new(input: Input<'_>, header: &Header, lacks_times: bool) -> Self {
-        let coverage = input.run().map(|run| CoverageFinder::of(&run)).unwrap_or_default();
+        let coverage = input.run().map_or_default(|run| CoverageFinder::of(&run));
         let checks = checks::all(header, input.path);
         Self {
             model: input.judging.model,

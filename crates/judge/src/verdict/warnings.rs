@@ -88,7 +88,7 @@ impl Warning {
         let undecided = coverage.and_then(|it| it.covered.get("undecided").copied());
         let count = undecided.unwrap_or(run.uncertain_requests.len() as u64);
         let mut requests = run.uncertain_requests.iter().cloned();
-        let first = requests.next().map(|it| format!("; first, {it}")).unwrap_or_default();
+        let first = requests.next().map_or_default(|it| format!("; first, {it}"));
         (count > 0).then(|| Self {
             check: Self::MAJORITY.into(),
             name: Self::MAJORITY.into(),

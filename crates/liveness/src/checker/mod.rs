@@ -123,7 +123,7 @@ impl Checker {
         let stopped_for = stop.as_ref().map(|it| &*it.cause);
         let check =
             |it| service::results::check((&self.series, &periods), it, context, stopped_for);
-        let of_service = bounds.map(check).unwrap_or_default();
+        let of_service = bounds.map_or_default(check);
 
         let absent = Excuses { absences: &context.absences, impairments, setup };
         let lost_majority = absent.lost_majority(&self.outages, self.end_ns);

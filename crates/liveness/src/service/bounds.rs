@@ -166,7 +166,7 @@ impl<'a> Experiment<'a> {
         let (worst, length) = (self.worst(goal, &missed)?, seconds(length_ms));
         let relapses = Relapses::of(self.series, goal, fault);
         let state = if relapses.is_some() { "stable" } else { "back" };
-        let course = relapses.map(|it| format!(" ({})", it.describe())).unwrap_or_default();
+        let course = relapses.map_or_default(|it| format!(" ({})", it.describe()));
         let outcome = match back {
             Some(back) if start_ns(back + 2) >= fault.end_ns => {
                 format!("{state} only once the fault was healed,")

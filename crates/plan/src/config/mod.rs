@@ -402,7 +402,7 @@ impl WorkloadConfig {
 
     /// The words of the client's program; empty if there is none, or if a quote is open.
     pub fn client_words(&self) -> Vec<String> {
-        self.client_command.as_ref().map(UserCommand::words).unwrap_or_default()
+        self.client_command.as_ref().map_or_default(UserCommand::words)
     }
 }
 

@@ -34,7 +34,7 @@ impl OldText {
     /// the plan was read from.
     pub fn with_hash(plan: &Plan, file: &[u8], hash: &str) -> Result<Option<Self>, PlanError> {
         let stored = Version1::parse(file);
-        let stored_victims = stored.as_ref().map(schedule::stored_victims).unwrap_or_default();
+        let stored_victims = stored.as_ref().map_or_default(schedule::stored_victims);
         for release in [
             Release::WithArguments,
             Release::WithClientRetries,

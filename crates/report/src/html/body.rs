@@ -251,7 +251,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
             _ => ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
         },
         ("By kind", kinds.join(", ")),
-        ("Operations of the load", load.map(count).unwrap_or_default()),
+        ("Operations of the load", load.map_or_default(count)),
         ("Keys", keys),
         ("Version", text("tool-version")),
         ("Commit", text("tool-commit")),

@@ -201,9 +201,7 @@ impl Shown {
 fn title(run: &RunDirectory) -> String {
     let path = run.path().canonicalize().unwrap_or_else(|_| run.path().to_owned());
     let name = |path: Option<&Path>| {
-        path.and_then(Path::file_name)
-            .map(|name| name.to_string_lossy().into_owned())
-            .unwrap_or_default()
+        path.and_then(Path::file_name).map_or_default(|name| name.to_string_lossy().into_owned())
     };
     format!("{} {}", name(path.parent()), name(Some(&path)))
 }

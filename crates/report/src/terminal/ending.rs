@@ -258,7 +258,7 @@ fn is_all_skipped(judged: &Verdict) -> bool {
 }
 
 fn mode(mode: &ModeEffect) -> String {
-    let of = mode.tries.map(|tries| format!(" out of {}", count(tries))).unwrap_or_default();
+    let of = mode.tries.map_or_default(|tries| format!(" out of {}", count(tries)));
     format!("{} took effect {}{of}", mode.name, counted(mode.times, "time"))
 }
 

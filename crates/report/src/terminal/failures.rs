@@ -49,7 +49,7 @@ pub(crate) fn rows(
     let all = judged.explained();
     // An episode has its own table.
     let mut all = all.iter().filter(|it| it.name != Kind::Episode.id() && is_shown(it));
-    let mut rows = all.next().map(|it| in_full(judged, it, room, extent)).unwrap_or_default();
+    let mut rows = all.next().map_or_default(|it| in_full(judged, it, room, extent));
     for it in all.by_ref().take(LISTED_MAX) {
         let text = match (&it.key, it.headline.contains(&it.sentence)) {
             _ if it.plain_sentence.is_some() => format!("{}; {}", it.headline, it.in_one_line()),
@@ -119,7 +119,7 @@ fn in_full(judged: &Verdict, it: &Explanation, room: usize, extent: Extent) -> V
     if it.is_of_transactions() {
         rows.extend(transactions::drawing(judged, &it.protocol, room));
     }
-    let region = it.region.map(|id| format!(", region {id}")).unwrap_or_default();
+    let region = it.region.map_or_default(|id| format!(", region {id}"));
     rows.extend(it.key.iter().map(|key| EndingRow::prose("example", format!("key {key}{region}"))));
     if it.key.is_none() && !it.example.is_empty() && !it.is_of_transactions() {
         rows.push(EndingRow::prose(
@@ -239,7 +239,7 @@ fn steps(judged: &Verdict, failure: &Explanation, room: usize) -> Vec<EndingRow>
             time.unwrap_or_default(),
             client,
             text::escaped(&it.text),
-            it.server.map(|it| it.to_string()).unwrap_or_default(),
+            it.server.map_or_default(|it| it.to_string()),
         ]
     };
     let table: Vec<[String; 4]> = steps.iter().map(cells).collect();

@@ -111,7 +111,7 @@ pub fn summary(judged: &Verdict) -> Vec<String> {
         let each = each.map(|(kind, faults)| format!("{kind}{JOINT}×{}", faults.len()));
         let each = each.chain(others(&kinds).map(|others| others + " (--details lists them)"));
         let gaps = kinds.iter().flat_map(|(_, faults)| faults).map(|it| worst_gap(judged, it));
-        let longest = gaps.max_by_key(|it| it.length_ns).map(gap_length).unwrap_or_default();
+        let longest = gaps.max_by_key(|it| it.length_ns).map_or_default(gap_length);
         let longest = format!(" · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}");
         // The clients see an outage's ends at other times than the probes, whose length is stated.
         let is_stated = judged.of_kind(findings::Kind::Stall).any(|it| it.subject.is_some());

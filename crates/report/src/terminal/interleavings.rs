@@ -54,7 +54,7 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
             Some(_) => "known",
             None => "note",
         };
-        let name = finding.known.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
+        let name = finding.known.as_ref().map_or_default(|name| format!("{name}: "));
         let FindingReport { number, symptom, episodes, .. } = finding;
         let title = format!(
             "{number}. {name}{symptom} ({}), in {}",

@@ -70,6 +70,6 @@ fn extent(comparison: &ReplicaComparison) -> Vec<String> {
 
 fn skipped(NotCompared { region, store, reason }: &NotCompared) -> String {
     let region = region.map_or_else(|| "the rest".to_owned(), |id| format!("region {id}"));
-    let store = store.map(|id| format!(" on store-{id}")).unwrap_or_default();
+    let store = store.map_or_default(|id| format!(" on store-{id}"));
     format!("not compared: {region}{store} ({})", shortened(reason, REASON_MAX))
 }

@@ -110,7 +110,7 @@ fn failover_bound(it: &Liveness, judged: &judge::Verdict) -> String {
             && matches!(&*it.name, "failover" | "--failover-max")
     });
     let why = untested.map(|it| it.detail.split_once(", but ").map_or(&*it.detail, |it| it.1));
-    let why = why.map(|why| format!(" not tested: {why}")).unwrap_or_default();
+    let why = why.map_or_default(|why| format!(" not tested: {why}"));
     let slowest = it.faults.iter().max_by_key(|it| it.failover_ms);
     match slowest.and_then(|fault| it.failover_bound_ms(fault)) {
         Some(ms) => format!("bound {}{why}", seconds(ms)),

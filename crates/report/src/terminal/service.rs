@@ -17,7 +17,7 @@ pub(crate) fn rows(it: &Liveness, judged: &Verdict) -> Vec<EndingRow> {
     shown.sort_by_key(|it| it.fault);
     let mut rows = Vec::new();
     let among = (shown.len() < it.service.len()).then_some(it.service.len());
-    let among = among.map(|all| format!(" (the report has all {all} faults)")).unwrap_or_default();
+    let among = among.map_or_default(|all| format!(" (the report has all {all} faults)"));
     for fault in shown {
         let [throughput, p99, memory] = cells(fault);
         let name = super::faults::shown_name(judged, &fault.name);
@@ -55,7 +55,7 @@ pub(crate) fn cells(it: &FaultService) -> [String; 3] {
             None if it.after.length_ms < 5_000 => "under 5 s observed after healing".into(),
             None => "no stable recovery seen".into(),
         };
-        let first = relapses.map(|it| it.describe() + ", ").unwrap_or_default();
+        let first = relapses.map_or_default(|it| it.describe() + ", ");
         format!(
             "{}, {first}{back}",
             phases(levels.map(|it| figure(it).filter(|_| it.length_ms > 0)))

@@ -58,7 +58,7 @@ pub(crate) fn clients(judged: &Verdict, extent: Extent) -> Vec<EndingRow> {
     let seconds = count(served.demanded_ms.saturating_add(500) / 1_000);
     let all = outcomes(kinds.values().copied().sum());
     let worst = judge::verdict::service::worst_percent(judged);
-    let worst = worst.map(|it| format!(" ({it}{JOINT}% in the worst region)")).unwrap_or_default();
+    let worst = worst.map_or_default(|it| format!(" ({it}{JOINT}% in the worst region)"));
     let text = format!("served for {} % of {seconds} s{worst} · {all}", served.percent());
     let mut rows = vec![EndingRow::prose("clients", text)];
     if extent == Extent::Everything {

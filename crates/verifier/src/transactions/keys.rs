@@ -110,7 +110,7 @@ impl Txn {
             let own = own.get(step.key());
             let is_locked = matches!(step, Step::ReadLocked(_)) || own.is_some();
             let is_now = (self.mode == Mode::Pessimistic && is_locked) == at_commit;
-            Some((step.key(), seen.as_ref()?)).filter(|_| is_now && own != Some(&true))
+            (is_now && own != Some(&true)).then_some((step.key(), seen.as_ref()?))
         })
     }
 

@@ -176,14 +176,13 @@ impl Injection {
     async fn recreate_peer(&mut self, store: StoreId, region: &Region) -> Result<(), Ended> {
         let stores = self.store_ids().await?;
         let spare = |shared: &SharedState, _: &[Region], random: &mut _| {
-            Some(choose_move(
+            others_down(shared, store).is_empty().then_some(choose_move(
                 std::slice::from_ref(region),
                 &stores,
                 &BTreeSet::new(),
                 &[].into(),
                 random,
             ))
-            .filter(|_| others_down(shared, store).is_empty())
         };
         if let Some((_, _, spare)) = self.find(spare).await? {
             self.move_peer(region, store, spare).await?;

@@ -59,7 +59,7 @@ impl OpenTransaction for Open {
 impl Open {
     fn committed(self, commit_ts: Option<u64>) -> Reply {
         let committed = Committed {
-            start_ts: Some(self.start_ts).filter(|_| self.mode != Mode::Latest),
+            start_ts: (self.mode != Mode::Latest).then_some(self.start_ts),
             for_update_ts: Some(self.for_update_ts).filter(|ts| *ts != 0),
             commit_ts,
             seen: self.seen,

@@ -195,7 +195,7 @@ pub fn written(state: &Saved) -> Vec<u8> {
 }
 
 fn bytes(state: Option<&RawValue>) -> Vec<u8> {
-    state.map(|state| state.get().as_bytes().to_vec()).unwrap_or_default()
+    state.map_or_default(|state| state.get().as_bytes().to_vec())
 }
 
 fn raw(bytes: &[u8]) -> Option<Box<RawValue>> {

@@ -289,7 +289,7 @@ fn region_json(region: Option<&Region>) -> Value {
     } else {
         json["leader"] = nobody;
     }
-    let flow = region.map(|region| region.flow).unwrap_or_default();
+    let flow = region.map_or_default(|region| region.flow);
     json["cpu_usage"] = json!(flow.cpu_usage);
     json["written_bytes"] = json!(flow.bytes_written);
     json["read_bytes"] = json!(flow.bytes_read);

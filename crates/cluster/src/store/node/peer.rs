@@ -307,7 +307,7 @@ impl Peer {
         if snapshot_index != 0 {
             self.raw.mut_store().restore(ready.snapshot(), &mut shared.batch);
             let sender = self.find(self.raw.raft.leader_id);
-            let from = sender.map(|it| format!(" from store {}", it.store_id)).unwrap_or_default();
+            let from = sender.map_or_default(|it| format!(" from store {}", it.store_id));
             let text = format!("begin to apply snapshot at index {snapshot_index}{from}");
             shared.out.note_with_region(self.region(), &text);
             if shared.config.defects.has(Defect::ForgetfulSnapshot) {

@@ -29,7 +29,7 @@ pub fn serve(
             let record = data.get(&request.key, unix_s);
             StoreResponse::Get(RawGetResponse {
                 not_found: record.is_none(),
-                value: record.map(|record| record.value.clone()).unwrap_or_default(),
+                value: record.map_or_default(|record| record.value.clone()),
                 ..Default::default()
             })
         }

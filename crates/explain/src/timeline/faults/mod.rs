@@ -172,7 +172,7 @@ impl Faults {
     }
 
     fn foreign(&mut self, at_ns: u64, line: &FaultEvent) {
-        let value = line.value().as_str().map(|it| format!(" ({})", cut(it))).unwrap_or_default();
+        let value = line.value().as_str().map_or_default(|it| format!(" ({})", cut(it)));
         let text = format!("the nemesis ran {}{value}", cut(line.step.name()));
         let what = What::Event(Kind::Foreign, text);
         let is_second = self.open_foreign.take().is_some_and(|it| it == line.step);

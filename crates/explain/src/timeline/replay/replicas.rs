@@ -73,7 +73,7 @@ impl<'a> Replay<'a> {
                 let origin = fact.bounds().and_then(|new| {
                     recent.find(|it| it.version < new.version && it.contains(&new.start.0))
                 });
-                let from = origin.map(|it| format!(" from region {}", it.id)).unwrap_or_default();
+                let from = origin.map_or_default(|it| format!(" from region {}", it.id));
                 (Kind::Split, origin.map(|it| it.id), format!("split off region {region}{from}"))
             }
             What::Merged { source } => (

@@ -277,7 +277,7 @@ impl Model {
             at: self.now,
             version: found.map_or(0, |it| *it.0),
         });
-        Some(found.map(|it| it.1.clone()).unwrap_or_default())
+        Some(found.map_or_default(|it| it.1.clone()))
     }
 
     fn complete(&mut self, number: usize, txn: &mut Real, commits: bool) {

@@ -58,7 +58,7 @@ impl Verdict {
         let remark = audit.iter().flat_map(|it| it.notes.iter().chain(&it.warnings)).next();
         let excuse = excused.iter().filter(|it| it.check == NAME).flat_map(|it| &it.excuses).next();
         let why = remark.or(doubt.map(|it| &it.sentence)).or(excuse.map(|it| &it.evidence));
-        let why = why.map(|it| format!(": {it}")).unwrap_or_default();
+        let why = why.map_or_default(|it| format!(": {it}"));
         Some(format!("no part of the audit passed or failed{why}"))
     }
 }

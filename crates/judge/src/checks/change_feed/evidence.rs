@@ -66,10 +66,7 @@ fn write(subject: &Subject, history: impl Iterator<Item = Event>) -> Option<(Ste
             part: Part::LastWrite,
             operation,
             client: Some(histories::import::number_in_file(client)),
-            text: format!(
-                "{verb}{}{note}",
-                value.map(|it| format!(" {}", shown(it))).unwrap_or_default()
-            ),
+            text: format!("{verb}{}{note}", value.map_or_default(|it| format!(" {}", shown(it)))),
             invoke_ns,
             finish_ns,
             server: None,
@@ -137,7 +134,7 @@ fn excerpt(subject: &Subject, feed: impl BufRead) -> Vec<Record> {
     });
     let is_only = all.len() == 1;
     let telling = all.into_values().filter(|it| is_only || it.is_complete || it.has_row);
-    telling.min_by_key(|it| !it.is_complete).map(|it| it.records).unwrap_or_default()
+    telling.min_by_key(|it| !it.is_complete).map_or_default(|it| it.records)
 }
 
 impl Excerpt {

@@ -212,7 +212,7 @@ fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
     match (own.iter().filter(|it| it.confirmed).count(), own.len()) {
         (0, all) => {
             let error = own.iter().find_map(|it| it.errors.first());
-            let error = error.map(|it| format!(" ({it:.150})")).unwrap_or_default();
+            let error = error.map_or_default(|it| format!(" ({it:.150})"));
             Err(format!("0 of {all} took effect{error}"))
         }
         _ if lacks_election && first.requested().is_some_and(|it| it.deposes_leader()) => {

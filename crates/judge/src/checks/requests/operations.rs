@@ -74,7 +74,7 @@ impl Operations {
 
     pub fn of(&self, kind: &str) -> Count {
         let [workload, after_load] = [&self.kinds, &self.after_load]
-            .map(|all| all.iter().find(|it| it.0 == kind).map(|it| it.1).unwrap_or_default());
+            .map(|all| all.iter().find(|it| it.0 == kind).map_or_default(|it| it.1));
         if workload.ok > 0 { after_load } else { workload }
     }
 

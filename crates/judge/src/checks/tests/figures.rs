@@ -62,7 +62,7 @@ fn a_write_is_lost_only_if_the_older_state_is_read_after_healing() {
         (None, scan(30, json!([])), "lost write"),
         (None, deleted, "stale read"),
     ] {
-        let initial = older.map(|_| put(1, "k")).unwrap_or_default();
+        let initial = older.map_or_default(|_| put(1, "k"));
         let reads = [get(13, "k", older), get(14, "k", older)].concat();
         let events = [pause(10, 20), later, initial, write(11, "put", "new".into()), reads];
         assert_eq!(assess(json!({}), &events).findings[0].name, expected, "{:?}", events[1]);

@@ -320,7 +320,7 @@ impl ExperimentFinder {
     }
 
     fn counted(&self) -> ExperimentResult {
-        let counts = self.counts.as_ref().map(CountFinder::counts).unwrap_or_default();
+        let counts = self.counts.as_ref().map_or_default(CountFinder::counts);
         match (counts.before, counts.after) {
             (Some(before), Some(after))
                 if after == before + 1 && self.keys.is_none_or(|keys| keys == before) =>

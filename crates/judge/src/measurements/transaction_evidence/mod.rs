@@ -142,7 +142,7 @@ pub(crate) fn collect(
         }
     }
     let keys = all.iter().flat_map(|it| it.keys.iter().take(KEYS_MAX)).map(|key| &key.0).collect();
-    let saved = run.map(|run| mvcc::read(run, &keys)).unwrap_or_default();
+    let saved = run.map_or_default(|run| mvcc::read(run, &keys));
     for evidence in &mut all {
         let saved = evidence.keys.iter().take(KEYS_MAX).filter_map(|key| saved.get(&key.0));
         let saved: Vec<_> = saved.collect();

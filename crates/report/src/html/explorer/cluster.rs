@@ -49,7 +49,7 @@ pub fn describe(
     about["faults"] = faults.collect();
     about["events"] = events.collect();
     about["replicas"] = limits.replicas(timeline).into();
-    about["logs"] = run.map(|run| limits.logs(run, judged)).unwrap_or_default().into();
+    about["logs"] = run.map_or_default(|run| limits.logs(run, judged)).into();
     about["gaps"] = limits.gaps.into();
     about
 }

@@ -83,7 +83,7 @@ fn with_names(line: &str, of: &Protocol) -> String {
 /// Returns the MVCC records of the example.
 pub fn records(judged: &Verdict, of: &Protocol) -> Vec<EndingRow> {
     let known = example(judged, of).and_then(|it| judged.evidence_for(it));
-    known.map(|it| evidence::tables(it, &of.timestamps)).unwrap_or_default()
+    known.map_or_default(|it| evidence::tables(it, &of.timestamps))
 }
 
 /// Returns the row on the kinds of anomaly that occurred, and break no promise.

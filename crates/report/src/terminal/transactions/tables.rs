@@ -42,7 +42,7 @@ pub fn record(row: &ExcerptRow) -> [String; 6] {
         ColumnFamily::Write => record.kind.clone(),
         ColumnFamily::Default => "value".to_owned(),
     };
-    let text = record.value.as_ref().map(ToString::to_string).unwrap_or_default();
+    let text = record.value.as_ref().map_or_default(ToString::to_string);
     let (value, tag) = split_tag(&text);
     let notes: Vec<String> = relations(row).into_iter().chain(record.notes.clone()).collect();
     let (commit, start) = (ts(record.commit_ts), ts(Some(record.start_ts)));

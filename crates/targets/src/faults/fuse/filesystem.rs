@@ -9,10 +9,10 @@ use crate::faults::fuse::{
     entries::{Answer, kind},
 };
 use fuser::{
-    BsdFileFlags, Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo,
-    KernelConfig, LockOwner, OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
-    ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow,
-    WriteFlags,
+    Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
+    KernelConfig, LockOwner, Mode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate,
+    ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request,
+    SecurityContext, SetAttr, TimeOrNow, WriteFlags,
 };
 use parking_lot::MutexGuard;
 use rustix::fs::FallocateFlags;
@@ -133,6 +133,8 @@ impl Filesystem for Mounted {
     fn init(&mut self, _: &Request, config: &mut KernelConfig) -> io::Result<()> {
         // Larger ones come in parts.
         let _ = config.set_max_write(WRITE_BYTES_MAX);
+        // The parts of a direct write must arrive in order, one at a time.
+        config.remove_capabilities(InitFlags::FUSE_ASYNC_DIO);
         Ok(())
     }
 
@@ -160,25 +162,17 @@ impl Filesystem for Mounted {
         &self,
         _: &Request,
         node: INodeNo,
-        mode: Option<u32>,
-        uid: Option<u32>,
-        gid: Option<u32>,
-        size: Option<u64>,
-        atime: Option<TimeOrNow>,
-        mtime: Option<TimeOrNow>,
-        _: Option<SystemTime>,
+        changes: SetAttr,
         _: Option<FileHandle>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<SystemTime>,
-        _: Option<BsdFileFlags>,
+        _: bool,
         reply: ReplyAttr,
     ) {
+        let SetAttr { mode, uid, gid, size, atime, mtime, .. } = changes;
         let set = self.timed(|| {
             let mut state = self.enter(DiskOperation::Write)?;
             let path = state.path(node)?.to_owned();
             if let Some(mode) = mode {
-                fs::set_permissions(&path, Permissions::from_mode(mode))?;
+                fs::set_permissions(&path, Permissions::from_mode(mode.bits().into()))?;
             }
             if uid.is_some() || gid.is_some() {
                 std::os::unix::fs::lchown(&path, uid, gid)?;
@@ -219,18 +213,21 @@ impl Filesystem for Mounted {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        umask: u32,
+        kind: FileType,
+        mode: Mode,
+        umask: Mode,
         _: u32,
+        _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         let answer = self.timed(|| {
             let mut state = self.enter(DiskOperation::Grow)?;
             let path = state.child(parent, name)?;
-            if mode & 0o170_000 != 0o100_000 {
+            if kind != FileType::RegularFile {
                 return Err(Errno::EPERM);
             }
-            make(&path, mode & !umask)?;
+            make(&path, mode - umask)?;
             state.backing.made(path.clone());
             state.entry(&path)
         });
@@ -242,14 +239,16 @@ impl Filesystem for Mounted {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        umask: u32,
+        mode: Mode,
+        umask: Mode,
+        _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         let answer = self.timed(|| {
             let mut state = self.enter(DiskOperation::Grow)?;
             let path = state.child(parent, name)?;
-            fs::DirBuilder::new().mode(mode & !umask).create(&path)?;
+            fs::DirBuilder::new().mode((mode - umask).bits().into()).create(&path)?;
             state.backing.made(path.clone());
             state.entry(&path)
         });
@@ -262,6 +261,8 @@ impl Filesystem for Mounted {
         parent: INodeNo,
         name: &OsStr,
         target: &Path,
+        _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyEntry,
     ) {
         let answer = self.timed(|| {
@@ -314,6 +315,7 @@ impl Filesystem for Mounted {
         new_parent: INodeNo,
         new_name: &OsStr,
         flags: RenameFlags,
+        _: Option<Owner>,
         reply: ReplyEmpty,
     ) {
         let renamed = self.timed(|| {
@@ -337,7 +339,7 @@ impl Filesystem for Mounted {
         answer!(reply, renamed, () => reply.ok());
     }
 
-    fn open(&self, _: &Request, node: INodeNo, flags: OpenFlags, reply: ReplyOpen) {
+    fn open(&self, _: &Request, node: INodeNo, flags: OpenFlags, _: bool, reply: ReplyOpen) {
         let opened = self.enter(DiskOperation::Read).and_then(|mut state| {
             let path = state.path(node)?.to_owned();
             // The kernel remembers bytes without the flipped bit.
@@ -353,17 +355,20 @@ impl Filesystem for Mounted {
         _: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        umask: u32,
-        flags: i32,
+        mode: Mode,
+        umask: Mode,
+        flags: OpenFlags,
+        _: bool,
+        _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
         let answer = self.timed(|| {
             let mut state = self.enter(DiskOperation::Grow)?;
             let path = state.child(parent, name)?;
-            make(&path, mode & !umask)?;
+            make(&path, mode - umask)?;
             state.backing.made(path.clone());
-            Ok((state.entry(&path)?, state.open(&path, flags)?))
+            Ok((state.entry(&path)?, state.open(&path, flags.0)?))
         });
         answer!(reply, answer, (it, handle) => {
             let flags = FopenFlags::FOPEN_KEEP_CACHE;
@@ -535,12 +540,12 @@ impl Filesystem for Mounted {
         handle: FileHandle,
         offset: u64,
         length: u64,
-        mode: i32,
+        mode: fuser::FallocateFlags,
         reply: ReplyEmpty,
     ) {
         let done = self.timed(|| {
             let (file, ..) = self.handle(handle)?;
-            let mode = FallocateFlags::from_bits_retain(mode as u32);
+            let mode = FallocateFlags::from_bits_retain(mode.bits() as u32);
             let frees = mode.contains(FallocateFlags::PUNCH_HOLE);
             let operation = if frees { DiskOperation::Write } else { DiskOperation::Grow };
             self.enter(operation)?.backing.allocate(&file, mode, (offset, length))?;
@@ -551,6 +556,6 @@ impl Filesystem for Mounted {
 }
 
 /// Makes an empty file that was not there.
-fn make(path: &Path, mode: u32) -> io::Result<()> {
-    OpenOptions::new().write(true).create_new(true).mode(mode & 0o7777).open(path).map(drop)
+fn make(path: &Path, mode: Mode) -> io::Result<()> {
+    OpenOptions::new().write(true).create_new(true).mode(mode.bits().into()).open(path).map(drop)
 }

@@ -288,7 +288,7 @@ fn a_restart_forgets_no_promise() {
     assert_eq!(core.settings().policy().max_replicas, 4);
     assert_eq!(core.stores().count(), 4);
     assert_eq!(core.regions().len(), 5, "routes are known before the first heartbeat");
-    assert!(core.bootstrap(earlier, None, None) == Err(Refusal::AlreadyBootstrapped));
+    assert_eq!(core.bootstrap(earlier, None, None), Err(Refusal::AlreadyBootstrapped));
     core.tick(earlier);
     assert_eq!(core.take_messages(), [], "nobody is moved before anybody was heard");
 }

@@ -27,7 +27,7 @@ pub fn as_read(request: MvccGetByKeyRequest) -> GetRequest {
 pub fn from_read(response: GetResponse) -> MvccGetByKeyResponse {
     MvccGetByKeyResponse {
         region_error: response.region_error,
-        error: response.error.map(|error| error.abort).unwrap_or_default(),
+        error: response.error.map_or_default(|error| error.abort),
         info: MvccInfo::decode(&response.value[..]).ok(),
     }
 }

@@ -110,7 +110,7 @@ impl<'a> Records<'a> {
     pub fn stored(self, key: &[u8], start_ts: u64, short: Option<Vec<u8>>) -> Vec<u8> {
         short.unwrap_or_else(|| {
             let long = self.0.family(ColumnFamily::Default).get(&keys::version(key, start_ts));
-            long.map(|record| record.value.clone()).unwrap_or_default()
+            long.map_or_default(|record| record.value.clone())
         })
     }
 
