@@ -1,5 +1,7 @@
 //! Another application on the cluster, which uses the stock client and must never notice us.
 
+#![expect(clippy::result_large_err, reason = "the error is tikv-client's")]
+
 use super::servers::Servers;
 use crate::place::Place;
 use client::{DirectClient, DirectOptions};

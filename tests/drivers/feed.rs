@@ -48,8 +48,8 @@ fn on_the_wire(row: Row) -> cdcpb::Row {
         r#type: kind.into(),
         op_type: if row.value.is_some() { 1 } else { 2 },
         key: row.key.0,
-        value: row.value.map(|it| it.0).unwrap_or_default(),
-        old_value: row.old_value.map(|it| it.0).unwrap_or_default(),
+        value: row.value.map_or_default(|it| it.0),
+        old_value: row.old_value.map_or_default(|it| it.0),
     }
 }
 

@@ -76,7 +76,7 @@ fn must(command: &mut Command) {
     }
 }
 
-/// A client from PyPI, and the version of Python that runs it.
+/// A published client, and the version of Python that runs it.
 struct PythonLibrary {
     name: &'static str,
     version: &'static str,

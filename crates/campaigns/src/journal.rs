@@ -156,11 +156,11 @@ fn complete(bytes: &[u8]) -> &[u8] {
 /// Makes a file end with a complete line and its line break. Returns the length of what it kept.
 fn repair(file: &mut File) -> io::Result<u64> {
     let length = file.metadata()?.len();
-    let mut last = [b'\n'];
+    let mut last = *b"\n";
     if let Some(at) = length.checked_sub(1) {
         file.read_exact_at(&mut last, at)?;
     }
-    if last == [b'\n'] {
+    if last == *b"\n" {
         return Ok(length);
     }
     let mut bytes = Vec::new();
@@ -210,7 +210,7 @@ mod tests {
 
     fn records(path: &Path) -> Vec<Value> {
         let bytes = fs::read(path).expect("readable");
-        FORMAT.parse(&bytes).expect("accepted").map(|it| it.records).unwrap_or_default()
+        FORMAT.parse(&bytes).expect("accepted").map_or_default(|it| it.records)
     }
 
     #[test]

@@ -134,7 +134,7 @@ fn groups(command: &Command, is_shown: impl Fn(&str) -> bool) -> String {
         for name in commands.iter().filter(|name| is_shown(name)) {
             let about = command.find_subcommand(name).and_then(Command::get_about);
             let style = command.get_styles().get_literal();
-            let about = about.map(ToString::to_string).unwrap_or_default();
+            let about = about.map_or_default(ToString::to_string);
             let _ = writeln!(text, "  {style}{name:12}{style:#}  {about}");
         }
     }

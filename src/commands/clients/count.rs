@@ -130,7 +130,7 @@ mod tests {
             let Operation::Scan { start, end, limit, .. } = request else { panic!("{request:?}") };
             let fails = self
                 .failures
-                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
+                .try_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
             let all = (0..self.keys).map(|key| format!("k{key:06}").into_bytes());
             let keys = all
                 .filter(|key| key >= start && end.as_ref().is_none_or(|end| key < end))

@@ -50,7 +50,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
             if judgement.failure().is_some() { "conflicting operations" } else { "violation" },
             judgement.validity
         ));
-        run.map(|run| Next::after_check(&run, &judgement)).unwrap_or_default().print();
+        run.map_or_default(|run| Next::after_check(&run, &judgement)).print();
         return Ok(Exit::from(judgement.result()));
     };
     let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);

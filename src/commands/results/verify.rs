@@ -58,7 +58,7 @@ pub fn command(args: &VerifyArgs) -> Result<Exit, Failure> {
                 Kind::Unproved => "the transactions have no proof",
             });
             // A history of transactions has no other keys.
-            let keys = Some(keys).filter(|_| about.is_none() || valid + invalid + unproved > 0);
+            let keys = (about.is_none() || valid + invalid + unproved > 0).then_some(keys);
             let more = (has_unproved_responses && invalid == 0)
                 .then_some("the impossible responses have no proof");
             let said: Vec<&str> = keys.as_deref().into_iter().chain(about).chain(more).collect();

@@ -209,7 +209,7 @@ pub async fn watch(mut sampler: Sampler, tester: Option<Arc<dyn Tester>>, past: 
     loop {
         ticks.tick().await;
         let sample = sampler.look().await;
-        let texts = before.as_ref().map(|before| changes(before, &sample)).unwrap_or_default();
+        let texts = before.as_ref().map_or_default(|before| changes(before, &sample));
         let at_ms = sample.at_ms;
         let events = texts.into_iter().map(|text| Happened { at_ms, text }).collect();
         let tester = tester.as_ref().map(|tester| tester.look());

@@ -175,7 +175,7 @@ fn signal(child: &Child, signal: Signal) {
 /// Every campaign reports the last line of a process that ended without a verdict.
 fn note_signal(output: &Path, number: i32, is_ours: bool) {
     let signal = Signal::try_from(number).ok();
-    let name = signal.map(|it| format!(" ({it})")).unwrap_or_default();
+    let name = signal.map_or_default(|it| format!(" ({it})"));
     let cause = match signal {
         Some(Signal::SIGKILL) if is_ours => ", because it did not exit after its time limit",
         Some(Signal::SIGKILL) => ", which the kernel also sends when memory runs out",

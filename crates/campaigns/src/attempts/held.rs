@@ -279,7 +279,7 @@ async fn one(
         }
         *held = Some(cluster);
     } else {
-        cluster.end(Some(files).filter(|_| !is_valid)).await;
+        cluster.end((!is_valid).then_some(files)).await;
     }
     let repeat = plan.repeated_by(&files.plan())?;
     // The cluster would idle for seconds while the page reads its logs. `report` can still make it.

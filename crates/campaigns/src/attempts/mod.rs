@@ -209,7 +209,7 @@ impl Attempt {
 
     /// Returns its failures in a few words.
     pub fn failures_in_short(&self) -> String {
-        self.judged.as_ref().map(|it| it.failure_titles().join(", ")).unwrap_or_default()
+        self.judged.as_ref().map_or_default(|it| it.failure_titles().join(", "))
     }
 
     /// Returns a few words: the anomalies, or the reason why it is not valid.

@@ -481,7 +481,7 @@ mod tests {
             assert!(config.cluster.stores <= 4 && config.cluster.replicas == 3);
             // Two more replicas would need five stores.
             assert!(config.nemesis.faults.iter().all(|name| name == "kill-one"));
-            let drawn = config.workload.operations.map(|it| it.weights()).unwrap_or_default();
+            let drawn = config.workload.operations.map_or_default(|it| it.weights());
             assert!(
                 drawn
                     .iter()

@@ -48,7 +48,7 @@ impl Regressions {
     /// Reads the file; a missing file counts as empty.
     pub fn open(runs_dir: &Path) -> Result<Self, CampaignError> {
         let path = runs_dir.join(FILE);
-        let failures = FORMAT.read(&path)?.map(|it| it.records).unwrap_or_default();
+        let failures = FORMAT.read(&path)?.map_or_default(|it| it.records);
         let header = Kind { format: FORMAT.name.into(), version: FORMAT.version };
         Ok(Self { file: Journal::at(&path, &header)?, failures })
     }

@@ -197,7 +197,7 @@ impl FuzzProfile {
         serde_path_to_error::deserialize(reader).map_err(|error| {
             let line =
                 error.inner().span().map(|span| text[..span.start].matches('\n').count() + 1);
-            let line = line.map(|line| format!(" (line {line})")).unwrap_or_default();
+            let line = line.map_or_default(|line| format!(" (line {line})"));
             format!("{}: {}{line}", error.path(), error.inner().message())
         })
     }

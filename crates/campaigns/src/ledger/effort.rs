@@ -62,11 +62,7 @@ impl Effort {
             worked: Duration::from_millis(worked_ms),
             workloads: is_decided.then_some(workload).into_iter().collect(),
             faults,
-            activity: judged
-                .server_activity
-                .as_ref()
-                .map(|it| it.counts.clone())
-                .unwrap_or_default(),
+            activity: judged.server_activity.as_ref().map_or_default(|it| it.counts.clone()),
             versions: stores.map(ToString::to_string).collect(),
         }
     }

@@ -119,7 +119,7 @@ impl Found {
     ) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for finding in independent(findings).into_iter().filter(|it| !Warning::is_one(it)) {
-            let command = plan.map(|plan| replay(finding, run, plan)).unwrap_or_default();
+            let command = plan.map_or_default(|plan| replay(finding, run, plan));
             let found = Self { command, ..Self::of(finding, judged) };
             if !all.iter().any(|it| it.is_same_bug(&found)) {
                 all.push(found);

@@ -168,7 +168,7 @@ impl Record {
         }
         let tested = judged.requests.iter().filter(|it| it.result != Status::NotTested);
         record.tested = tested.map(|it| request_name(it.topic, &it.name)).collect();
-        record.effort = plan.map(|plan| Effort::of(plan, judged)).unwrap_or_default();
+        record.effort = plan.map_or_default(|plan| Effort::of(plan, judged));
         record
     }
 

@@ -122,7 +122,7 @@ impl Bug {
         } else {
             format!("{title}: {reason:.REASON_MAX$}{rest}")
         };
-        let severity = severity.map(|it| format!("{}; ", it.name())).unwrap_or_default();
+        let severity = severity.map_or_default(|it| format!("{}; ", it.name()));
         let after = match self.after.as_secs() {
             0 => String::new(),
             seconds => format!(", first after {seconds} s"),

@@ -127,8 +127,7 @@ impl Sources<'_> {
         let mut plan = Plan::read(&saved.path).map_err(|it| unusable(it.to_string()))?;
         let retry = self.targets.retry(&plan.config, origin).map_err(unusable)?;
         let successor = origin.and_then(|it| self.targets.successor(it));
-        let name =
-            successor.map(|it| self.header.settings.target_name(it.number)).unwrap_or_default();
+        let name = successor.map_or_default(|it| self.header.settings.target_name(it.number));
         let target = retry.target.map_or(&name, |it| &it.name);
         let defects = origin.and_then(|it| self.targets.defects_after(it, &plan.config));
         if is_fixed || defects.is_some() {

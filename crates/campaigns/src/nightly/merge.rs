@@ -248,7 +248,7 @@ fn keep_plan(
     failing: &FailingPlans,
 ) -> Option<String> {
     let run = row.run.as_ref().and_then(|run| folders::inside(from, run));
-    let plan = run.map(|run| run.join("plan.json")).unwrap_or_default();
+    let plan = run.map_or_default(|run| run.join("plan.json"));
     complain(failing.of_run(row, &plan, retention.add(row))).flatten()
 }
 

@@ -112,7 +112,7 @@ impl Page {
         if row.kind == StepReason::NotTested {
             return self.text("untested", row.reason());
         }
-        let gap = row.gap.map(|it| format!(" ({})", it.name())).unwrap_or_default();
+        let gap = row.gap.map_or_default(|it| format!(" ({})", it.name()));
         let label = summary.settings.short_label(row);
         self.text(row.outcome.word(), &format!("{label}{gap}: {}", row.reason()));
         if !row.is_tolerated() {

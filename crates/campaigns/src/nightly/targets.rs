@@ -243,7 +243,7 @@ mod tests {
             |all: &str| all.split(' ').map(|it| format!("binaries {it}")).collect::<Vec<_>>();
         let settings = NightSettings { targets: texts(tonight), ..NightSettings::default() };
         let read = |words: &[String]| Plan::draw(config(&words[5])).map_err(|it| it.to_string());
-        let earlier = then.map(texts).unwrap_or_default();
+        let earlier = then.map_or_default(texts);
         let number = earlier.iter().position(|it| it.ends_with(failed));
         let origin = number.map(|number| Origin { targets: earlier.clone(), number });
         let targets = Targets::of(&settings, &read);

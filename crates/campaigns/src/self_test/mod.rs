@@ -236,7 +236,7 @@ impl Campaign for Tasks<'_> {
         if result.ended.is_none() {
             return Ok(None);
         }
-        let elapsed = task.began.map(|it| it.elapsed()).unwrap_or_default();
+        let elapsed = task.began.map_or_default(|it| it.elapsed());
         task.row.count_try(self.seed.wrapping_add(task.row.tries), elapsed);
         if task.judge(result.attempt.judged) && task.row.tries < task.tries_max {
             self.waiting.push_front((place, task));

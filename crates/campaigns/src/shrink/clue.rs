@@ -54,7 +54,7 @@ impl Clue {
         let after_write = written_ns.and_then(|at_ns| brief().find(|it| it.end_ns >= at_ns));
         let mut own = run.findings.iter().filter(|it| wanted.recurs_in(std::slice::from_ref(it)));
         let explanation = own.find_map(|finding| run.explanation_of(finding));
-        let lead = explanation.as_ref().map(Lead::of).unwrap_or_default();
+        let lead = explanation.as_ref().map_or_default(Lead::of);
         Some(Self {
             trigger: lead.blamed,
             preceded_by: lead.preceded_by,

@@ -113,7 +113,7 @@ impl<'a> Trial<'a> {
         sought: Sought,
         say: &'a mut dyn FnMut(&str),
     ) -> Self {
-        let reference = journal.reference().map(Reference::of).unwrap_or_default();
+        let reference = journal.reference().map_or_default(Reference::of);
         let time = runner.deadline.left().unwrap_or_default();
         let (has_recurred, confirming, failed, kept) = Default::default();
         Self {
@@ -252,7 +252,7 @@ impl<'a> Trial<'a> {
     pub(crate) fn confirmed_now(&self, plan: &Plan) -> Result<Confirmed, CampaignError> {
         let hash = self.hash(plan)?;
         let own = self.confirming.as_ref().filter(|it| it.plan_hash == hash);
-        Ok(own.map(|it| it.so_far).unwrap_or_default())
+        Ok(own.map_or_default(|it| it.so_far))
     }
 
     /// Takes the last failed attempt of a plan, if this process made one.

@@ -7,7 +7,7 @@ use serde_json::Value;
 pub(crate) fn sentence(invoked: &FaultEvent) -> Option<String> {
     let scope = invoked.value().get("scope")?;
     let victims = names(&scope["victims"])?;
-    let to = names(&scope["link"]).map(|it| format!(" to {it}")).unwrap_or_default();
+    let to = names(&scope["link"]).map_or_default(|it| format!(" to {it}"));
     let sent = format!("messages from {victims}{to}");
     Some(match invoked.step {
         FaultStep::StartPartition if scope["clients"] == true => {

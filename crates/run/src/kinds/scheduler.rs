@@ -140,8 +140,7 @@ impl Findings {
     }
 
     fn announce(&self, report: &FindingReport) {
-        let known =
-            report.known.as_ref().map(|name| format!(" (known: {name})")).unwrap_or_default();
+        let known = report.known.as_ref().map_or_default(|name| format!(" (known: {name})"));
         let at_s = self.recording.now_ns() as f64 / 1e9;
         self.progress.line(&format!(
             "{at_s:.1} s  {}: {}{known}",

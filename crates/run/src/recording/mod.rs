@@ -247,7 +247,7 @@ impl Recording {
     pub fn take_since_look(&self) -> Measurement {
         let since = self.since_look.get();
         let take = |it: &Mutex<Measurement>| std::mem::take(&mut *it.lock());
-        since.map(take).unwrap_or_default()
+        since.map_or_default(take)
     }
 
     fn measure(&self, kind: &str, latency: Duration) {

@@ -44,7 +44,7 @@ pub fn record_with_truth(plan: &Plan, files: &RunDirectory) -> Result<Vec<Misbeh
     record_prepared(plan, files, &Interrupt::never(), &mut |it| {
         kept.insert(it.clone()).keep_truth();
     })?;
-    Ok(kept.map(|it| it.take_truth()).unwrap_or_default())
+    Ok(kept.map_or_default(|it| it.take_truth()))
 }
 
 fn record_prepared(

@@ -349,6 +349,7 @@ impl ObservedCluster for SimulatedTarget {
     const LOOK_EVERY: Duration = Duration::from_millis(200);
     const LOOK_AT_SPLITS_EVERY: Duration = Duration::from_secs(1);
 
+    #[expect(clippy::unused_async_trait_impl, reason = "reads the simulation when polled")]
     async fn missing(&self) -> Option<String> {
         let replicas = self.simulation.max_replicas() as usize;
         let regions = self.simulation.regions();
@@ -383,6 +384,7 @@ impl ObservedCluster for SimulatedTarget {
         format!("the simulated cluster is not healthy after {seconds} s of virtual time: {missing}")
     }
 
+    #[expect(clippy::unused_async_trait_impl, reason = "reads the simulation when polled")]
     async fn bounds(&self) -> Result<Vec<Bounds>, UnderTestError> {
         let bounds = |known: SimulatedRegion| {
             let (start, end) = (known.region.start_key, known.region.end_key);

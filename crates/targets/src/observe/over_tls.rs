@@ -35,9 +35,14 @@ fn certificates() -> (TlsAcceptor, Security) {
     let security = Security::load(&paths[0], &paths[1], &paths[2]).expect("usable");
     let mut roots = RootCertStore::empty();
     roots.add(ca.der().clone()).expect("an authority");
-    let verifier = WebPkiClientVerifier::builder(Arc::new(roots)).build().expect("a verifier");
+    #[expect(deprecated, reason = "the tester uses ring too")]
+    let provider = Arc::new(tokio_rustls::rustls::crypto::ring::default_provider());
+    let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone());
+    let verifier = verifier.build().expect("a verifier");
     let chain: Vec<CertificateDer<'static>> = vec![leaf.der().clone()];
-    let server = ServerConfig::builder().with_client_cert_verifier(verifier);
+    let server =
+        ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+    let server = server.expect("versions").with_client_cert_verifier(verifier);
     let private = PrivateKeyDer::try_from(key.serialize_der()).expect("a key");
     let server = server.with_single_cert(chain, private).expect("a server");
     (TlsAcceptor::from(Arc::new(server)), security)

@@ -175,7 +175,7 @@ fn text(
     servers: Servers,
     master_key: Option<&Path>,
 ) -> String {
-    let mut further = master_key.map(configuration_files::master_key).unwrap_or_default();
+    let mut further = master_key.map_or_default(configuration_files::master_key);
     if programs.consistency_check {
         further.extend(configuration_files::consistency_check(shape.profile, programs));
     }

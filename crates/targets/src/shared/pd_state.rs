@@ -42,8 +42,8 @@ impl PdState {
 
     /// The differences from an earlier state, as lines for the user.
     pub(crate) fn changes_since(&self, before: &Self) -> Vec<String> {
-        let [old, mut evictions] = [before, self]
-            .map(|it| it.schedulers.as_ref().map(schedulers::evictions).unwrap_or_default());
+        let [old, mut evictions] =
+            [before, self].map(|it| it.schedulers.as_ref().map_or_default(schedulers::evictions));
         evictions.retain(|it| !old.contains(it));
         let mut lines: Vec<String> = evictions.iter().flat_map(schedulers::advice).collect();
         if let (Ok(before), Ok(now)) = (&before.schedulers, &self.schedulers) {

@@ -379,13 +379,10 @@ impl UnderTest {
         let own = Arc::new(OwnProcesses::new(spawn_blocking(start).await??, paused));
         let pd_endpoints = own.cluster.deployment.lock().pd_endpoints();
         let pd = PdHttp::of_members(&pd_endpoints, PD_PATIENCE, None)?;
-        let (network, clocks, disks, small_disks, groups) = own
-            .cluster
-            .local
-            .as_deref()
-            .map(Mutex::lock)
-            .map(|it| (it.network(), Some(it.clocks()), it.disks(), it.small_disks(), it.groups()))
-            .unwrap_or_default();
+        let (network, clocks, disks, small_disks, groups) =
+            own.cluster.local.as_deref().map(Mutex::lock).map_or_default(|it| {
+                (it.network(), Some(it.clocks()), it.disks(), it.small_disks(), it.groups())
+            });
         let network = network.map_or_else(Network::start, Ok).map_err(UnderTestError::System)?;
         for (store, place) in own.places.lock().iter() {
             network.note_called(*store, &place.address);

@@ -149,7 +149,7 @@ impl Listing<'_> {
         };
         let marks = completed.as_ref().and_then(|it| self.marks.remove(&it.event));
         let marks = marks.unwrap_or_default();
-        let mut stores = completed.map(|it| self.stores(&it, event, &marks)).unwrap_or_default();
+        let mut stores = completed.map_or_default(|it| self.stores(&it, event, &marks));
         if let Some(store) = args.store {
             let Some(at) = stores.iter().position(|it| it.store == store) else { return };
             stores.swap(0, at);

@@ -8,7 +8,7 @@ use text::words::decimal_seconds;
 pub(super) fn against(trace: &KeyTrace<'_>, access: &Access, has_clock: bool) -> Option<String> {
     let origin = |at: usize| {
         let it = &trace.accesses[at];
-        let client = it.client.map(|it| format!(" by client {it}")).unwrap_or_default();
+        let client = it.client.map_or_default(|it| format!(" by client {it}"));
         if has_clock {
             format!("invoked{client} at {} s", decimal_seconds(it.invoke_ns, 6))
         } else {

@@ -107,7 +107,7 @@ impl Words {
         all.iter().find_map(|it| self.step(it.0))?;
         let words = if all.len() > STEPS_MAX { self } else { &Self { key: None } };
         let shown = all.iter().filter_map(|(step, saw)| {
-            Some(words.step(step)? + &saw.map(|it| format!(" → {}", seen(it))).unwrap_or_default())
+            Some(words.step(step)? + &saw.map_or_default(|it| format!(" → {}", seen(it))))
         });
         let mut shown: Vec<String> = shown.collect();
         let others = all.len() - shown.len();

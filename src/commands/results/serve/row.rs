@@ -105,7 +105,7 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
     let (name, began) = id.rsplit_once('/').unwrap_or(("", id));
     let text = |field: &str, way: &str| {
         let found = header.get(field).or_else(|| plan.pointer(way));
-        found.map(display_text).unwrap_or_default()
+        found.map_or_default(display_text)
     };
     let target = verdict.as_ref().map(|it| it.target.clone()).filter(|it| !it.is_empty());
     let faults = text("nemesis", "/config/nemesis/faults");

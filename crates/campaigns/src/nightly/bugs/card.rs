@@ -66,7 +66,7 @@ impl<'a> Card<'a> {
             format!("{age}{}", shortened(found.what.as_ref().unwrap_or(&found.reason))),
         );
         if self.row.is_some() {
-            self.add("why?", found.why.as_deref().map(shortened).unwrap_or_default());
+            self.add("why?", found.why.as_deref().map_or_default(shortened));
         }
         self.add_diagnosis();
         self.add("also as", symptoms.values().cloned().collect::<Vec<_>>().join(", "));

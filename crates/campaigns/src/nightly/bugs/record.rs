@@ -288,7 +288,7 @@ impl Bug {
     /// Takes out the failures on a target since the reproducer last failed, as a bug with this key.
     pub(crate) fn split_off(&mut self, key: String, observation: &Observation) -> Self {
         let at = &observation.at;
-        let own = self.reproducer.as_ref().map(|it| it.shown.clone()).unwrap_or_default();
+        let own = self.reproducer.as_ref().map_or_default(|it| it.shown.clone());
         let shown = std::mem::replace(&mut self.shown, own);
         let runs = shown.runs.saturating_sub(self.shown.runs);
         let mut plans = std::mem::take(&mut self.plans);
@@ -485,7 +485,7 @@ impl Bug {
 impl Triaged {
     /// Returns true if it has found a new plan, and measured its rate.
     fn has_reliable_plan(&self) -> bool {
-        let runs = self.reproducer.as_ref().map(|report| report.runs).unwrap_or_default();
+        let runs = self.reproducer.as_ref().map_or_default(|report| report.runs);
         self.plan.is_some() && runs.failed >= FAILURES
     }
 }

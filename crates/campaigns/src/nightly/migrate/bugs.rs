@@ -90,7 +90,7 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         }
     }
     if bug.targets.is_empty() {
-        bug.targets.push(past.last().map(PastNight::first_target).unwrap_or_default());
+        bug.targets.push(past.last().map_or_default(PastNight::first_target));
     }
     for target in &mut bug.targets {
         target.fixed.clone_from(&view.fixed);

@@ -102,10 +102,7 @@ fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
         StepReason::Matrix => {
             let own = settings.targets.iter().position(|it| label(&[("target", it)]) == part(2));
             let values = parts.iter().copied().map(Into::into).collect();
-            Step::new(
-                Role::Cell { values },
-                &own.map(|it| settings.target_name(it)).unwrap_or_default(),
-            )
+            Step::new(Role::Cell { values }, &own.map_or_default(|it| settings.target_name(it)))
         }
         StepReason::Shard | StepReason::Situation | StepReason::NotTested => Role::Missing.into(),
     }

@@ -87,7 +87,7 @@ impl Best {
     pub fn reproducer(&self, archive: String) -> Reproducer {
         let Self { plan, runs, .. } = self;
         let rounds = Some(&self.earlier).filter(|it| !it.is_empty());
-        let rounds = rounds.map(|it| format!(", {}", it.describe())).unwrap_or_default();
+        let rounds = rounds.map_or_default(|it| format!(", {}", it.describe()));
         let found = self.found();
         let shrunk = (plan.traits().has_schedule && self.earlier.is_empty()).then(|| Shrunk {
             faults: plan.faults.len(),
@@ -101,7 +101,7 @@ impl Best {
             shrunk,
             archive,
             plan: plan.describe() + &rounds,
-            shows: self.evidence.as_ref().map(Attempt::failures_in_short).unwrap_or_default(),
+            shows: self.evidence.as_ref().map_or_default(Attempt::failures_in_short),
             faults: plan.faults.len(),
             clients: if plan.traits().runs_workload() {
                 plan.config.workload.concurrency
@@ -331,7 +331,7 @@ impl Course<'_> {
             let earlier = stored.triage.as_ref().and_then(|it| it.result.baseline.as_ref());
             let same =
                 earlier.filter(|it| it.builds == so_far.builds && it.defects == so_far.defects);
-            so_far.runs = same.map(|it| Runs { unknown: 0, ..it.runs }).unwrap_or_default();
+            so_far.runs = same.map_or_default(|it| Runs { unknown: 0, ..it.runs });
         }
         let Some(baseline) = baseline::in_place_of(baseline, self.runner.build.as_ref()) else {
             let reason = "it is a client program, and the reproducer uses none";

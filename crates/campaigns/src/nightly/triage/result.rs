@@ -224,9 +224,9 @@ impl OnBaseline {
             Comparison::AlsoInBaseline => "also in the baseline",
             Comparison::Undecided => "undecided",
         };
-        let reason = self.reason.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
+        let reason = self.reason.as_ref().map_or_default(|it| format!("; {it}"));
         let tikv = self.builds.iter().find(|it| it.program == Program::Tikv);
-        let build = tikv.map(|it| format!(" · TiKV {}", it.version)).unwrap_or_default();
+        let build = tikv.map_or_default(|it| format!(" · TiKV {}", it.version));
         format!("{answer}: {counts}{reason}{build}")
     }
 }

@@ -471,7 +471,7 @@ fn many_absent_after_rollback(judged: &Verdict) -> Option<String> {
 }
 
 fn missing(scan: &checker::KeyCount) -> String {
-    let first = scan.missing.first().map(ToString::to_string).unwrap_or_default();
+    let first = scan.missing.first().map_or_default(ToString::to_string);
     let keys = counted(scan.missing_count(), "key");
     format!("a scan misses {keys} that must exist, starting with {first}")
 }

@@ -84,7 +84,7 @@ impl Memberships {
     }
 
     async fn measure_stores(&self) -> Infallible {
-        let Some(patience) = &self.of_stores else { return pending().await };
+        let Some(patience) = &self.of_stores else { pending::<!>().await };
         loop {
             let any = self.regions().values().next().cloned();
             if let Some(any) = &any {

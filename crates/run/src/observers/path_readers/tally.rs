@@ -61,8 +61,7 @@ pub(super) fn report(tallies: &[Tally]) -> ObserverReport {
             ObserverFinding::new(ObserverFindingKind::Violation, &name, flaw, Vec::new())
         }));
         if *reads == 0 {
-            let why =
-                last_error.as_ref().map(|it| format!(" (last error: {it})")).unwrap_or_default();
+            let why = last_error.as_ref().map_or_default(|it| format!(" (last error: {it})"));
             let sentence = format!("--read-paths {path} served no read{why}");
             // The check lists the paths by name, and gives this reason for the first.
             report.vacuous = report.vacuous.take().into_iter().chain([sentence]).min();

@@ -93,7 +93,7 @@ impl Cluster {
             let regions =
                 self.target.pd().regions_of_range(&start, Some(&end)).await.map_err(other)?;
             let unused = &regions[..regions.len().saturating_sub(1)];
-            for pair in unused.chunks_exact(2).filter(|_| unused.len() > 3) {
+            for pair in unused.as_chunks::<2>().0.iter().filter(|_| unused.len() > 3) {
                 // If PD refuses, the next episode with a split asks again.
                 let _ = self.target.pd().merge_regions(pair[1].id, pair[0].id).await;
             }
@@ -122,7 +122,7 @@ impl Cluster {
                 next_cancel = Instant::now() + CANCEL_AFTER;
             }
             if Instant::now() >= next_ask {
-                refusal = ask(route).await.err().map(|it| format!(": {it}")).unwrap_or_default();
+                refusal = ask(route).await.err().map_or_default(|it| format!(": {it}"));
                 next_ask = Instant::now() + if refusal.is_empty() { ASK_AGAIN } else { POLL * 5 };
             }
             sleep(POLL).await;

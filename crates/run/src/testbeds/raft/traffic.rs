@@ -198,7 +198,7 @@ impl Traffic {
         }
         range.new_coverage += u32::from(state.coverage.observe(message, action.is_some()));
         if !message.is_routine() {
-            let fate = action.map(|it| format!(" ({it:?})").to_lowercase()).unwrap_or_default();
+            let fate = action.map_or_default(|it| format!(" ({it:?})").to_lowercase());
             let line = format!("{message}{fate}");
             if !range.recent.contains(&line) {
                 range.recent.drain(..range.recent.len().saturating_sub(RECENT_MAX - 1));

@@ -59,7 +59,7 @@ impl Clocks {
         let mut inner = self.0.lock();
         inner.processes.insert(number, Box::new(clocks));
         let place = inner.place(number);
-        let error = place.map(|place| inner.error(place)).unwrap_or_default();
+        let error = place.map_or_default(|place| inner.error(place));
         if error == ClockError::default() {
             return;
         }

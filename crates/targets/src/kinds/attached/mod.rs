@@ -199,7 +199,7 @@ fn host_and_port(address: &str) -> Result<(&str, u16), &'static str> {
 /// The addresses of a host name; none if it has none.
 pub(crate) fn addresses(host: &str) -> Vec<IpAddr> {
     let found = (host, 0).to_socket_addrs();
-    found.map(|found| found.map(|address| address.ip()).collect()).unwrap_or_default()
+    found.map_or_default(|found| found.map(|address| address.ip()).collect())
 }
 
 impl Deployment for AttachedCluster {

@@ -73,7 +73,7 @@ impl Machines for Hosts {
     }
 
     fn member_name(&self, member: u32) -> String {
-        self.server(NetworkPlace::Member(member)).map(|it| it.known_as.clone()).unwrap_or_default()
+        self.server(NetworkPlace::Member(member)).map_or_default(|it| it.known_as.clone())
     }
 
     fn has_restarted(&self, name: &str) -> bool {

@@ -97,7 +97,7 @@ pub(crate) fn canonical(program: &Path) -> Option<PathBuf> {
 
 /// Returns the programs that wrapper scripts have started so far, each as it first ran.
 pub(crate) fn all_wrapped() -> Vec<(PathBuf, Stamp)> {
-    PROGRAMS.lock().wrapped.as_ref().map(wrapped::read).unwrap_or_default()
+    PROGRAMS.lock().wrapped.as_ref().map_or_default(wrapped::read)
 }
 
 /// Resolves every word of a command that names a held file.
@@ -134,7 +134,7 @@ impl Programs {
 
     fn resolve(&mut self, word: &Path) -> Result<PathBuf, UnderTestError> {
         let Some(held) = self.held.get_mut(word) else { return Ok(word.to_owned()) };
-        let mut warnings = self.wrapped.as_ref().map(wrapped::changes).unwrap_or_default();
+        let mut warnings = self.wrapped.as_ref().map_or_default(wrapped::changes);
         let path = if held.is_in_place() {
             word.to_owned()
         } else {

@@ -7,7 +7,7 @@ use plan::workload::read_paths::ReadPath;
 use serde_json::json;
 
 async fn why(prober: &Prober<'_>, subject: Subject) -> String {
-    prober.lacks(vec![subject]).await.pop().map(|it| it.why).unwrap_or_default()
+    prober.lacks(vec![subject]).await.pop().map_or_default(|it| it.why)
 }
 
 #[tokio::test]

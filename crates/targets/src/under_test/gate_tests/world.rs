@@ -207,7 +207,7 @@ impl World {
 impl SimulatedHosts for Mutex<World> {
     fn call(&self, name: &str, words: &[&str]) -> Result<String, String> {
         let mut world = self.lock();
-        let unmanaged_for = world.manager_stops_at.map(|at| at.elapsed()).unwrap_or_default();
+        let unmanaged_for = world.manager_stops_at.map_or_default(|at| at.elapsed());
         let Some(host) = world.hosts.get_mut(name) else {
             let restarts = unmanaged_for.is_zero().then(String::new);
             return world

@@ -107,7 +107,7 @@ impl Preloaded {
     /// The words to put before the program's command line. They are valid while `self` exists.
     #[expect(clippy::disallowed_methods, reason = "the program keeps what it would inherit")]
     pub fn command(&self) -> Vec<String> {
-        let others = std::env::var("LD_PRELOAD").map(|it| format!(":{it}")).unwrap_or_default();
+        let others = std::env::var("LD_PRELOAD").map_or_default(|it| format!(":{it}"));
         vec![
             "/usr/bin/env".into(),
             format!("LD_PRELOAD={}{others}", self.library.display()),

@@ -184,6 +184,7 @@ async fn read(world: &World, key: &str, version: u64, stale_read: bool) -> Accou
 }
 
 /// Locks a key with its new value. Returns the least commit timestamp of an asynchronous commit.
+#[expect(clippy::result_large_err, reason = "the error is the protocol's")]
 async fn prewrite(world: &World, request: kv::PrewriteRequest) -> Result<u64, KeyError> {
     let key = String::from_utf8_lossy(&request.mutations[0].key).into_owned();
     loop {
