@@ -434,10 +434,18 @@ impl Trace {
             let request = &failed.request;
             let is_needed = request.method.is_read() && !request.keys.is_empty()
                 || !request.transactions.is_empty();
+            // GC may retry a resolution from its scan, and then find that the lock has gone.
+            let scans_again = |later: &Call| {
+                let mut earlier = own().take_while(|(at, _)| at < event);
+                later.request.method == Method::ScanLock
+                    && earlier.any(|(_, scan)| later.request.repeats(&scan.request))
+            };
             // A client may retry a batch get as single gets.
             let makes_up = |later: &Call| {
                 let reads_key = request.keys.iter().any(|it| later.request.on(it.key).is_some());
-                later.request.repeats(request) || later.request.method.is_read() && reads_key
+                later.request.repeats(request)
+                    || later.request.method.is_read() && reads_key
+                    || !request.transactions.is_empty() && scans_again(later)
             };
             is_needed
                 && matches!(failed.fate, Fate::Fails(_) | Fate::Refused(_))

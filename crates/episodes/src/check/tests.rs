@@ -253,6 +253,32 @@ fn gc_may_fail_after_an_injected_error_but_not_ignore_it() {
 }
 
 #[test]
+fn gc_makes_up_for_a_failed_resolution_by_scanning_the_same_keys_again() {
+    let then_scans = |key: Option<&str>| {
+        let mut trace = correct();
+        let end = json!({"committed": 0});
+        let gc = json!({"name": "GC", "kind": "gc", "start_ts": 9, "writes": {}, "end": end});
+        let clients = trace["clients"].as_array_mut().expect("clients");
+        let index = clients.len();
+        clients.push(gc);
+        let call = |request: Value, fate: Value, response: Value| json!({"call": {"client": index, "request": request, "fate": fate, "response": response}});
+        let scan = |key: &str| {
+            let request = json!({"method": "ScanLock", "keys": [{"key": key}], "ts": {"ts": 9}});
+            json!({"call": {"client": index, "request": request, "response": {}}})
+        };
+        let resolve =
+            json!({"method": "ResolveLock", "keys": [], "ts": {}, "transactions": [[8, 0]]});
+        let events = trace["events"].as_array_mut().expect("events");
+        events.extend([scan("a"), call(resolve, json!({"refused": "disk-full"}), Value::Null)]);
+        events.extend(key.map(scan));
+        symptoms(trace)
+    };
+    assert_eq!(then_scans(Some("a")), []);
+    assert_eq!(then_scans(Some("b")), [Symptom::GcFails]);
+    assert_eq!(then_scans(None), [Symptom::GcFails]);
+}
+
+#[test]
 fn a_client_is_at_fault_if_it_crashes_or_hangs() {
     let mut trace = correct();
     trace["clients"][1]["crash"] = "exit status: 2".into();
