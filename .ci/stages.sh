@@ -92,7 +92,7 @@ stage_dependencies() {
 # Only src/main.rs has Rust code for musl alone. A stand-in for our library spares checking every
 # dependency again, which the nightly workflow does.
 stage_static() {
-  local musl allocator
+  local musl libraries allocator folders
   musl=$(uname -m)-unknown-linux-musl
   if git grep -l target_env -- '*.rs' ':!src/main.rs'; then
     echo "keep code for musl in src/main.rs, where this stage checks it" && exit 1
@@ -102,11 +102,14 @@ stage_static() {
     return
   fi
   # The setting replaces the allocator's build script, which would need a C compiler for musl.
-  allocator=$(cargo check -p mimalloc --target "$musl" --config "target.$musl.mimalloc.rustc-cfg=[]" \
-    --locked --quiet --message-format json-render-diagnostics | grep -o '[^"]*/libmimalloc-[0-9a-f]*\.rmeta')
+  libraries=$(cargo check -p mimalloc --target "$musl" --config "target.$musl.mimalloc.rustc-cfg=[]" \
+    --locked --quiet --message-format json-render-diagnostics | grep -o '[^"]*\.rmeta')
+  allocator=$(grep '/libmimalloc-[0-9a-f]*\.rmeta' <<<"$libraries")
+  # Cargo gives each library a folder of its own.
+  mapfile -t folders < <(sed 's|/[^/]*$||; s|^|-Ldependency=|' <<<"$libraries")
   local flags=(--edition 2024 --target "$musl" --emit metadata --out-dir "$scratch" -D warnings)
   rustc "${flags[@]}" --crate-type lib --crate-name jepsen_tikv - <<<'pub fn main() -> std::process::ExitCode { 0.into() }'
-  rustc "${flags[@]}" -L "dependency=${allocator%/*}" -L "dependency=$target/debug/deps" \
+  rustc "${flags[@]}" "${folders[@]}" \
     --extern "mimalloc=$allocator" --extern "jepsen_tikv=$scratch/libjepsen_tikv.rmeta" src/main.rs
 }
 
