@@ -261,15 +261,16 @@ fn gc_makes_up_for_a_failed_resolution_by_scanning_the_same_keys_again() {
         let clients = trace["clients"].as_array_mut().expect("clients");
         let index = clients.len();
         clients.push(gc);
-        let call = |request: Value, fate: Value, response: Value| json!({"call": {"client": index, "request": request, "fate": fate, "response": response}});
         let scan = |key: &str| {
             let request = json!({"method": "ScanLock", "keys": [{"key": key}], "ts": {"ts": 9}});
             json!({"call": {"client": index, "request": request, "response": {}}})
         };
         let resolve =
             json!({"method": "ResolveLock", "keys": [], "ts": {}, "transactions": [[8, 0]]});
+        let fate = json!({"refused": "disk-full"});
+        let refused = json!({"client": index, "request": resolve, "fate": fate, "response": null});
         let events = trace["events"].as_array_mut().expect("events");
-        events.extend([scan("a"), call(resolve, json!({"refused": "disk-full"}), Value::Null)]);
+        events.extend([scan("a"), json!({"call": refused})]);
         events.extend(key.map(scan));
         symptoms(trace)
     };
