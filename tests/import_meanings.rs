@@ -185,6 +185,13 @@ fn a_verdict_that_rests_on_a_failed_cas_names_the_flag() {
         lines.replace('\t', "\t:").replace(":[", "[").replace(":7", "7").replace(":nil", "nil")
     };
     assert_reports(&log(events), "", 1, "--failed-cas unchecked ignores it");
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join("cas.log"), log(events)).expect("written");
+    for arguments in ["report --list cas.log", "minimize cas.log --output minimal.jsonl"] {
+        let output = tester().args(arguments.split(' ')).current_dir(&folder).output();
+        let notes = String::from_utf8(output.expect("the binary runs").stderr).expect("text");
+        assert!(notes.contains("--failed-cas"), "{arguments}: {notes}");
+    }
     check(&log(events), "--failed-cas unchecked", 0);
     assert!(!check(&log(events), "--failed-cas mismatch", 1).contains("as Knossos does"));
     check(&edn(events), "", 0);

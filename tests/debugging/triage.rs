@@ -61,6 +61,9 @@ fn a_failure_gets_a_small_reproducer_and_is_compared_with_the_baseline() {
     assert_eq!([&result["finished"], &reproducer["faults"]], [&json!(true), &json!(0)], "{said}");
     assert!(reproducer["clients"].as_u64().is_some_and(|it| it <= 4), "{said}");
     assert_eq!(result["baseline"]["answer"], "regression", "{said}");
+    let issue = said.lines().find_map(|line| line.strip_prefix("issue    ")).expect(&said);
+    let issue = fs::read_to_string(place.at(issue)).expect(&said);
+    assert!(issue.contains("regression"), "{issue}");
     let elsewhere = replayed_from_artifact(&place.at("nights/latest"));
     let mut unpacked = fs::read_dir(elsewhere.at("failing")).expect("a folder").flatten();
     let report = unpacked.find_map(|it| fs::read_to_string(it.path().join("bug-report.md")).ok());

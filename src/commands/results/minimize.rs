@@ -55,6 +55,7 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     };
     let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
     describe(&judgement, &of, found, key.is_some());
+    judgement.assumed.iter().for_each(text::note);
     let again = || check::reopen(&args.history, args.reading);
     let found = &counterexamples::with_faults(&judgement, &[found], again)[0];
     let written =

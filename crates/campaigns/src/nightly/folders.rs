@@ -68,7 +68,13 @@ pub fn archive(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
 
 /// Returns the path for the text of a bug's issue, and creates its parent.
 pub fn issue(night: &Path, key: &str) -> Result<PathBuf, CampaignError> {
-    Ok(subfolder(night, ISSUES)?.join(format!("{}.md", file_name::of(key))))
+    subfolder(night, ISSUES)?;
+    Ok(issue_path(night, key))
+}
+
+/// Returns the path for the text of a bug's issue, which may not exist.
+pub fn issue_path(night: &Path, key: &str) -> PathBuf {
+    night.join(ISSUES).join(format!("{}.md", file_name::of(key)))
 }
 
 /// Removes the texts of all issues. A link is removed, and not followed.

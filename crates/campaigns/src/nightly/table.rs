@@ -2,7 +2,7 @@
 
 use super::{
     bugs::{BugView, Card, State},
-    markdown, page, self_tests,
+    folders, markdown, page, self_tests,
     summary::Summary,
     triage::{Line, Triaged},
 };
@@ -90,6 +90,10 @@ impl Page {
         }
         if let Some(archive) = row.and_then(|it| it.archive.as_ref()) {
             self.text("files", &night.join(archive).display().to_string());
+        }
+        let issue = folders::issue_path(night, &bug.key);
+        if issue.is_file() {
+            self.text("issue", &issue.display().to_string());
         }
         self.lines.extend(command.iter().flat_map(|it| command_lines("repeat", it, self.form)));
         if let Some(command) = related {

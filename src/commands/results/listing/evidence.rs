@@ -72,7 +72,7 @@ impl Mark {
 pub(super) struct Evidence {
     pub timeline: Timeline,
     pub marks: Marks,
-    /// What the listing lacks, in sentences.
+    /// What the listing lacks or assumes, in sentences.
     pub gaps: Vec<String>,
 }
 
@@ -104,6 +104,7 @@ impl Evidence {
         let timeline = recording.finish(run.as_ref());
         let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
         let marked = judged.ok().and_then(|it| {
+            evidence.gaps.extend(it.assumed.iter().cloned());
             evidence.mark_transactions(&it);
             evidence.mark_examples(&it);
             evidence.mark_keys(&it, args, key)?;

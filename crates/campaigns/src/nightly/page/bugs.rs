@@ -3,6 +3,7 @@
 use super::Places;
 use crate::nightly::{
     bugs::{BugView, Card, State},
+    markdown,
     summary::Summary,
 };
 use maud::{Markup, html};
@@ -35,6 +36,11 @@ fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Markup {
         State::New | State::Back | State::Ongoing => "word-invalid",
         State::NotSeen => "word-unknown",
     };
+    // A new bug fails the job, and a known one does not.
+    let state = match bug.state {
+        State::New if bug.found.known => markdown::known_state(bug),
+        state => state.word(),
+    };
     let is_open = bug.is_open() || !bug.found.known && bug.is_news_of(&summary.name);
     let reproducer =
         bug.triage.as_ref().and_then(|it| Some((it, &it.result.reproducer.as_ref()?.archive)));
@@ -50,7 +56,7 @@ fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Markup {
     let command = of_reproducer.or_else(|| Some(of_row?.reproducer(&own_folder)));
     html! {
         details.bug open[is_open] {
-            summary { span.(class) { (bug.state.word()) } " " b { (bug.found.title) } }
+            summary { span.(class) { (state) } " " b { (bug.found.title) } }
             dl.ending {
                 @for line in &card.lines { div { dt { (line.label) } dd { (line.text) } } }
                 @if let Some((triage, archive)) = reproducer {
