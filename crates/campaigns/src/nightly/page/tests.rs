@@ -52,3 +52,14 @@ fn an_interrupted_night_names_the_tests_without_a_verdict() {
         "{page}"
     );
 }
+
+#[test]
+fn a_known_bug_is_first_seen_and_not_new() {
+    let mut summary = Summary::of(&Folder::new().night(vec![failed("a")]));
+    let page = |summary: &Summary| html(summary, &[], Path::new("none"), Reader::OfArtifact);
+    assert!(page(&summary).contains(">new</span> <b>"));
+    summary.bugs[0].found.known = true;
+    let known = page(&summary);
+    assert!(known.contains(">first seen</span> <b>"), "{known}");
+    assert!(!known.contains(">new</span> <b>"), "{known}");
+}
