@@ -81,7 +81,7 @@ pub(crate) fn by_elimination(trace: &Trace, violation: &Violation) -> Option<Cul
 }
 
 fn breaches(trace: &Trace, symptom: Symptom) -> Vec<Breach> {
-    let mut breaches = unjustified_rollbacks(trace);
+    let mut breaches = unjustified_resolutions(trace);
     if symptom == Symptom::UnresolvableLock {
         breaches.extend(abandoned_resolution(trace));
     }
@@ -93,34 +93,50 @@ fn breaches(trace: &Trace, symptom: Symptom) -> Vec<Breach> {
     breaches
 }
 
-/// Finds the resolvers that rolled back a transaction although no store had said that it was over.
-fn unjustified_rollbacks(trace: &Trace) -> Vec<Breach> {
+/// Finds the resolvers that gave a transaction an outcome which their responses do not support.
+fn unjustified_resolutions(trace: &Trace) -> Vec<Breach> {
     let mut breaches = Vec::new();
-    let rolls_back = |method| matches!(method, Method::ResolveLock | Method::BatchRollback);
-    for (event, call) in trace.calls().filter(|(_, call)| rolls_back(call.request.method)) {
+    let resolves = |method| matches!(method, Method::ResolveLock | Method::BatchRollback);
+    for (event, call) in trace.calls().filter(|(_, call)| resolves(call.request.method)) {
         let (request, client) = (&call.request, &trace.clients[call.client]);
         let single = (request.ts(Ts::Start), request.ts(Ts::Commit));
         for (start_ts, commit_ts) in request.transactions.iter().copied().chain([single]) {
-            if commit_ts != 0 || [0, client.start_ts].contains(&start_ts) || !call.is_ok() {
+            if [0, client.start_ts].contains(&start_ts) || !call.is_ok() {
                 continue;
             }
-            let is_justified = calls_of(trace, call.client).any(|(at, check)| {
-                let note = check.heard().and_then(|response| response.note.as_deref());
-                at < event
-                    && check.request.is_about(start_ts)
-                    && note.is_some_and(|note| note != "MinCommitTSPushed")
-            });
-            if !is_justified {
-                let reason = format!(
-                    "{} rolled back transaction {start_ts}, although no response said that it had \
-                     failed",
-                    client.name
-                );
-                breaches.push(Breach { start_ts, reason });
-            }
+            let earlier: Vec<&Call> = calls_of(trace, call.client)
+                .filter(|(at, check)| *at < event && check.request.is_about(start_ts))
+                .map(|(_, check)| check)
+                .collect();
+            let (act, objection) = match commit_ts {
+                0 if !may_roll_back(&earlier) => {
+                    ("rolled back", "no response said that it had failed")
+                }
+                1.. if lacks_secondary(&earlier) => {
+                    ("committed", "a response said that one of its keys was rolled back")
+                }
+                _ => continue,
+            };
+            let reason =
+                format!("{} {act} transaction {start_ts}, although {objection}", client.name);
+            breaches.push(Breach { start_ts, reason });
         }
     }
     breaches
+}
+
+fn may_roll_back(checks: &[&Call]) -> bool {
+    checks.iter().filter_map(|check| heard_note(check)).any(|note| note != "MinCommitTSPushed")
+}
+
+/// Only the latest inquiry counts, which began with a check of the primary key.
+fn lacks_secondary(checks: &[&Call]) -> bool {
+    let is_later = |check: &&&Call| check.request.method != Method::CheckTxnStatus;
+    checks.iter().rev().take_while(is_later).any(|check| heard_note(check) == Some("rolled back"))
+}
+
+fn heard_note(call: &Call) -> Option<&str> {
+    call.heard()?.note.as_deref()
 }
 
 /// Finds the last resolver if it gave up on a transaction whose primary key has no record. A store

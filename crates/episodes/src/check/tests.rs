@@ -206,6 +206,26 @@ fn a_resolver_is_at_fault_only_for_a_rollback_that_no_response_justifies() {
 }
 
 #[test]
+fn a_resolver_is_at_fault_for_a_commit_against_its_latest_inquiry() {
+    let delivered = json!("delivered");
+    let check = |method, key, response| call(1, method, key, &delivered, &response);
+    let rolled_back = check("CheckSecondaryLocks", "b", json!({"note": "rolled back"}));
+    let committed = check("CheckTxnStatus", "a", json!({"ts": {"commit_ts": 2}}));
+    let mut commit = check("ResolveLock", "a", json!({}));
+    commit["call"]["request"]["ts"]["commit_ts"] = 2.into();
+    for (events, expected) in [
+        (json!([rolled_back, commit]), Some(Party::Client)),
+        (json!([rolled_back, committed, commit]), None),
+    ] {
+        let mut trace = correct();
+        trace["clients"][0]["end"] = json!("died");
+        trace["records"] = json!({"a": [put(1, 2, "x")]});
+        trace["events"] = events;
+        assert_eq!(blamed(trace), (Symptom::TornCommit, expected));
+    }
+}
+
+#[test]
 fn a_resolver_is_at_fault_if_it_never_asks_to_roll_back_a_missing_primary() {
     let missing = json!({"errors": [{"name": "TxnNotFound", "ts": {}}]});
     for (flags, expected) in

@@ -57,7 +57,13 @@ pub(super) fn commits_without_a_lock(case: &Case<'_>) -> Vec<Scope> {
             && decision(check.call, check.start_ts) == Some(0)
             && check.decisions().any(|commit_ts| commit_ts != 0)
     });
-    of_torn_commits(case, &checks)
+    // The transaction may have died before it sent the prewrites of some keys.
+    let scopes = |check: &Inquiry<'_>| {
+        let mut keys = keys_of(case.trace, check.start_ts);
+        keys.extend(case.client(check.start_ts).iter().flat_map(|client| client.writes.keys()));
+        torn(check.start_ts, keys, check.event)
+    };
+    checks.iter().flat_map(scopes).collect()
 }
 
 pub(super) fn ignores_primary_timestamp(case: &Case<'_>) -> Vec<Scope> {

@@ -65,6 +65,14 @@ fn no_bug_explains_a_violation_of_another_transaction_on_its_own_keys() {
 }
 
 #[test]
+fn a_commit_without_a_lock_explains_a_key_whose_prewrite_was_never_sent() {
+    let mut recording = Recording::of("tikv-client-gc-tears-commit");
+    recording.events().retain(|event| event["call"]["fate"] != "client-dies");
+    assert!(symptoms(&recording).contains(&TornCommit));
+    assert_eq!(recording.unexplained(), []);
+}
+
+#[test]
 fn a_cause_that_had_ended_explains_nothing() {
     let commit = |key, start_ts: u64| {
         call("Commit", key, &json!({"start_ts": start_ts, "commit_ts": start_ts + 1}))
