@@ -7,7 +7,7 @@
 use super::{Symptom, Versions, Violation, commits};
 use crate::{
     episode::KeyName,
-    trace::{Call, End, Event, Flag, Method, Trace, Ts},
+    trace::{Call, End, Event, Flag, KeyRequest, Method, Trace, Ts},
 };
 use serde::{Deserialize, Serialize};
 
@@ -202,6 +202,12 @@ fn unjustified_report(trace: &Trace, index: usize, symptom: Symptom) -> Option<S
                     "reported success, although no store took its write of {key}"
                 ));
             }
+            let mut sent = own().filter(|call| locks(call)).flat_map(|call| &call.request.keys);
+            if let Some(KeyRequest { key, .. }) = sent.find(|of_key| !is_locked(of_key.key)) {
+                return Some(format!(
+                    "reported success, although no store took its prewrite of {key}"
+                ));
+            }
             if !client.writes.is_empty() && !own().any(|call| decides(call) && call.is_ok()) {
                 return Some("reported success, although no store took its commit".into());
             }
@@ -267,7 +273,14 @@ fn false_outcome(trace: &Trace, call: &Call) -> Option<String> {
     let mut keys = request.keys.iter().map(|of_key| of_key.key);
     if request.method == Method::Commit {
         let at = request.ts(Ts::Commit);
-        let key = keys.find(|key| commit_ts(trace, *key, start_ts) != Some(at))?;
+        // A store also accepts it if another request has already committed the key.
+        let is_requested = |ts: u64| {
+            trace.calls().any(|(_, other)| {
+                other.request.transactions.contains(&(start_ts, ts))
+                    || other.request.is_about(start_ts) && other.request.ts(Ts::Commit) == ts
+            })
+        };
+        let key = keys.find(|key| !commit_ts(trace, *key, start_ts).is_some_and(is_requested))?;
         return Some(format!("it accepted a Commit of {key} at {at}, which the MVCC records lack"));
     }
     let says_rolled_back = request.method == Method::BatchRollback

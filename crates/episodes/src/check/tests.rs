@@ -255,6 +255,17 @@ fn a_server_is_at_fault_for_a_response_that_the_records_contradict() {
 }
 
 #[test]
+fn a_server_may_accept_the_commit_of_a_key_that_a_resolver_has_committed() {
+    let mut trace = correct();
+    trace["records"]["a"] = json!([put(1, 2, "x")]);
+    assert_eq!(blamed(trace.clone()), (Symptom::TornCommit, Some(Party::Server)));
+    let mut resolve = call(1, "ResolveLock", "a", &json!("delivered"), &json!({}));
+    resolve["call"]["request"]["ts"]["commit_ts"] = 2.into();
+    trace["events"].as_array_mut().expect("events").insert(1, resolve);
+    assert_eq!(blamed(trace), (Symptom::TornCommit, None));
+}
+
+#[test]
 fn gc_may_fail_after_an_injected_error_but_not_ignore_it() {
     let with = |fate: Value, end: Value| {
         let mut trace = correct();

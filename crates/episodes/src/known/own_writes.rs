@@ -38,6 +38,13 @@ pub(super) fn skips_unrouted_request(case: &Case<'_>) -> Vec<Scope> {
         if goes_on && skips_prewrite || is_acknowledged && !accepted().any(decides) {
             scopes.extend(torn(client.start_ts, client.writes.keys().copied().collect(), since));
         }
+        // Without its prewrite, a key that is only locked or checked conflicts with nothing.
+        let statements = case.episode.clients.get(index).into_iter().flat_map(|it| &it.statements);
+        let mut guards =
+            statements.filter(|it| matches!(it.op, Op::AssertAbsent | Op::Lock | Op::ReadLocked));
+        if goes_on && !guards.all(|guard| is_prewritten(&guard.key)) {
+            scopes.push(Scope::Observations(client.start_ts));
+        }
         // An async commit without any response panics.
         if !accepted().any(|call| call.request.method == Method::Prewrite) {
             scopes.push(Scope::ClientCrash(client.start_ts));

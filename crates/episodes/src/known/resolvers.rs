@@ -77,8 +77,10 @@ pub(super) fn ignores_primary_timestamp(case: &Case<'_>) -> Vec<Scope> {
             call.request.method == Method::CheckSecondaryLocks
                 && decision(call, check.start_ts).is_some()
         };
+        // A later inquiry finds the outcome that this one has caused.
+        let is_asking = |call: &&&Call| call.request.method != Method::ResolveLock;
         check.found_async_commit()
-            && !check.later.iter().any(is_decided)
+            && !check.later.iter().take_while(is_asking).any(is_decided)
             && check.decisions().any(|commit_ts| commit_ts < min_commit_ts)
     });
     of_torn_commits(case, &checks)

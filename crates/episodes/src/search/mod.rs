@@ -178,10 +178,23 @@ fn note_anomaly(history: &[histories::Event], Executed { keys, trace, .. }: &mut
     let Some(anomaly) = verdict.transactions.and_then(|it| it.anomalies.into_iter().next()) else {
         return;
     };
-    let (sentence, keys) =
-        keys.shorten(format!("{}: {}", anomaly.kind, anomaly.counterexample.sentence));
     let operations = anomaly.counterexample.operations.iter();
-    trace.anomalous_clients =
-        operations.filter_map(|it| scheduler::client_of(history, *it)).collect();
+    let clients: Vec<_> = operations.filter_map(|it| scheduler::client_of(history, *it)).collect();
+    let names: Vec<&str> = clients.iter().map(|client| &*trace.clients[*client].name).collect();
+    let sentence = with_names(&anomaly.counterexample.sentence, &names);
+    let (sentence, keys) = keys.shorten(format!("{}: {sentence}", anomaly.kind));
+    trace.anomalous_clients = clients.into_iter().collect();
     (trace.anomaly, trace.anomalous_keys) = (Some(sentence), keys);
+}
+
+/// The checker calls a counterexample's transactions T1, T2 and so on, which are the names of other
+/// clients in the episode. Values such as `T1.2` stay as they are.
+fn with_names(sentence: &str, names: &[&str]) -> String {
+    let is_in_word = |it: char| it.is_alphanumeric() || it == '.';
+    let rename = |piece: &str| {
+        let word = piece.trim_end_matches(|it| !is_in_word(it));
+        let named = (1..).zip(names).find(|(number, _)| word == format!("T{number}"));
+        named.map_or_else(|| piece.into(), |(_, name)| piece.replace(word, name))
+    };
+    sentence.split_inclusive(|it| !is_in_word(it)).map(rename).collect::<Vec<String>>().concat()
 }

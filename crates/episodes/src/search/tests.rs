@@ -228,3 +228,12 @@ fn shrinking_follows_its_own_crash_and_reports_another_separately() {
     assert_eq!(found.iter().map(|it| &*it.0).collect::<Vec<_>>(), ["first", "second"]);
     assert_eq!((totals.incomplete, totals.stopped_by), (0, None));
 }
+
+#[test]
+fn an_anomaly_has_the_names_of_the_episodes_clients() {
+    let sentence = "T2 missed T1.1, which T1 wrote before T2's read (T12), and so did T2";
+    assert_eq!(
+        super::with_names(sentence, &["S3", "T1"]),
+        "T1 missed T1.1, which S3 wrote before T1's read (T12), and so did T1"
+    );
+}
