@@ -257,10 +257,10 @@ impl Finding {
             guarantee: violation.symptom.guarantee().into(),
             sequence: sequence::rows(&self.trace, violation.event),
             read_path: self.read_path(&violation, known).map(|it| it.name().into()),
-            culprit: match check::culprit(&self.trace, &violation) {
-                None if known.is_none() => check::by_elimination(&self.trace, &violation),
-                shown => shown,
-            },
+            culprit: check::culprit(&self.trace, &violation).or_else(|| match known {
+                Some(bug) => check::by_known_bug(bug.name),
+                None => check::by_elimination(&self.trace, &violation),
+            }),
             sentence: violation.sentence,
             known: known.map(|bug| bug.name.into()),
             cause: known.map(|bug| bug.cause.into()),

@@ -80,6 +80,13 @@ pub(crate) fn by_elimination(trace: &Trace, violation: &Violation) -> Option<Cul
     is_shown.then(|| Culprit { party: Party::Server, reason: reason.into() })
 }
 
+/// The culprit of a violation that a known bug explains.
+pub(crate) fn by_known_bug(name: &str) -> Option<Culprit> {
+    let is_client = findings::known::named(name)?.affected.is_client();
+    let party = if is_client { Party::Client } else { Party::Server };
+    Some(Culprit { party, reason: "the requests show the cause of its known bug".into() })
+}
+
 fn breaches(trace: &Trace, symptom: Symptom) -> Vec<Breach> {
     let mut breaches = unjustified_resolutions(trace);
     if symptom == Symptom::UnresolvableLock {

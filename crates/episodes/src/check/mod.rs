@@ -18,7 +18,7 @@ use crate::{
     trace::{Event, MAX_TS, Method, Record, Trace, named},
 };
 pub use culprit::{Culprit, Party};
-pub(crate) use culprit::{by_elimination, culprit};
+pub(crate) use culprit::{by_elimination, by_known_bug, culprit};
 pub(crate) use responses::snapshot_ts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -178,6 +178,9 @@ fn each_bug_explains_all_of_the_recording_of_its_plan() {
         );
         assert_eq!(finding.report(), Ok(reports.first().cloned()));
         assert_eq!(reports[0].crash, finding.trace.crash);
+        let party = reports[0].culprit.as_ref().expect(bug.name).party;
+        let is_client = findings::known::named(bug.name).expect(bug.name).affected.is_client();
+        assert_eq!(party == check::Party::Client, is_client, "{}", bug.name);
         let episode = serde_json::to_value(finding.episode()).expect("JSON");
         assert_eq!(plan["kind"]["interleavings"]["episodes"][0], episode, "{}", bug.name);
     }

@@ -24,6 +24,11 @@ impl Affected<'_> {
     pub(crate) const ALL: Self =
         Self { component: "", since: None, also_since: &[], except: &[], fixed: &[] };
 
+    /// Returns true if the bug is in a client library, and not in a server.
+    pub fn is_client(&self) -> bool {
+        ["client-go", "tikv-client"].iter().any(|name| self.component.starts_with(name))
+    }
+
     /// Returns true if one of a run's builds, each a component and a version, can have the bug. So
     /// can a component whose version is not recorded or not understood.
     pub fn includes_any(&self, builds: &[(String, String)]) -> bool {

@@ -65,11 +65,22 @@ fn no_bug_explains_a_violation_of_another_transaction_on_its_own_keys() {
 }
 
 #[test]
-fn a_commit_without_a_lock_explains_a_key_whose_prewrite_was_never_sent() {
-    let mut recording = Recording::of("tikv-client-gc-tears-commit");
-    recording.events().retain(|event| event["call"]["fate"] != "client-dies");
-    assert!(symptoms(&recording).contains(&TornCommit));
-    assert_eq!(recording.unexplained(), []);
+fn a_bug_is_also_recognised_if_it_takes_another_course_than_its_plan() {
+    for (variant, symptom, bug) in [
+        ("unsent-prewrite", TornCommit, "tikv-client-gc-tears-commit"),
+        ("gc-finds-its-own-commit", TornCommit, "tikv-client-gc-loses-commit"),
+        ("skipped-check", Anomaly, "tikv-client-skips-writes"),
+    ] {
+        let reports = Recording::of(&format!("variants/{variant}")).reports();
+        assert_eq!(reports, [(symptom.name().into(), Some(bug.into()))], "{variant}");
+    }
+}
+
+#[test]
+fn a_skipped_check_is_new_if_pd_refused_no_route() {
+    let mut recording = Recording::of("variants/skipped-check");
+    recording.events().retain(|event| event.get("pd-refused").is_none());
+    assert_eq!(recording.unexplained(), [Anomaly]);
 }
 
 #[test]
