@@ -126,7 +126,7 @@ fn a_program_that_exits_is_a_finding_and_leaves_its_operations_unknown() {
 fn a_program_that_cannot_be_used_is_named_before_the_run() {
     let place = Place::new();
     for (program, why) in [
-        ("no-such-program", "exited"),
+        ("false", "exited"),
         ("echo hi", "invalid response: \"hi\""),
         (&script(&place, r#"echo '{"protocol":7}'; cat"#), "uses protocol version 7"),
     ] {
@@ -139,6 +139,17 @@ fn a_program_that_cannot_be_used_is_named_before_the_run() {
     assert_eq!(code, Some(64), "{said}");
     assert_snapshot!("unbalanced_quote", excerpt::error(&said));
     assert_eq!(place.servers(), Vec::<String>::new());
+}
+
+#[test]
+fn a_program_that_does_not_exist_is_rejected_before_any_test() {
+    let place = Place::new();
+    for command in ["test", "test --interleave", "nightly --dry-run", "nightly"] {
+        let (code, said) = place.run(&format!("{command} --client-command ./missing"));
+        let words = said.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert_eq!(code, Some(64), "{command}: {said}");
+        assert!(words.contains("./missing: its program does not exist"), "{command}: {said}");
+    }
 }
 
 #[test]

@@ -26,9 +26,9 @@ fn a_correct_cluster_is_valid_under_every_format() {
     let (code, said) = place.run(&format!("test {SEARCH} --time 10"));
     assert_eq!(code, Some(0), "{said}");
     let totals = &read(&place, "verdict.json")["interleavings"];
-    for event in
-        ["API V1 episodes", "API V1 with TTL episodes", "API V2 episodes", "restart", "split"]
-    {
+    let formats = ["API V1", "API V1 with TTL", "API V2"];
+    let episodes = formats.map(|format| format!("episodes that read values under {format}"));
+    for event in episodes.iter().map(String::as_str).chain(["restart", "split"]) {
         assert!(totals["events"][event].as_u64() > Some(0), "{event}: {said}");
     }
     assert!(totals["untested"].as_array().expect("a list").contains(&"import".into()), "{said}");

@@ -91,6 +91,7 @@ plans! {
     tikv_client_failed_prewrite
     tikv_client_gc_loses_commit
     tikv_client_gc_tears_commit
+    tikv_client_memory_lock
     tikv_client_missing_primary
     tikv_client_one_pc_timestamp
     tikv_client_repeats_writes

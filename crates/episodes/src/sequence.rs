@@ -4,7 +4,7 @@ use crate::{
     check::shown_ts,
     episode::Fate,
     errors::PdCall,
-    trace::{Call, End, Event, KeyError, Record, Request, Response, Trace, Ts},
+    trace::{Call, End, Event, KeyError, Method, Record, Request, Response, Trace, Ts},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -175,6 +175,8 @@ fn request(request: &Request) -> String {
     }
     words.extend(request.primary.map(|primary| format!("primary={primary}")));
     words.extend(timestamps(&request.ts));
+    let resolves_one = request.method == Method::ResolveLock && request.ts(Ts::Start) != 0;
+    words.extend((resolves_one && request.ts(Ts::Commit) == 0).then(|| "rollback".into()));
     words.extend((request.generation != 0).then(|| format!("generation={}", request.generation)));
     words.extend(request.transactions.iter().map(|(start_ts, commit_ts)| match commit_ts {
         0 => format!("{start_ts}:rollback"),

@@ -85,6 +85,7 @@ const PLANS: &[(&str, &str)] = plans![
     "tikv-client-failed-prewrite",
     "tikv-client-gc-loses-commit",
     "tikv-client-gc-tears-commit",
+    "tikv-client-memory-lock",
     "tikv-client-missing-primary",
     "tikv-client-one-pc-timestamp",
     "tikv-client-repeats-writes",

@@ -133,13 +133,26 @@ fn unjustified_resolutions(trace: &Trace) -> Vec<Breach> {
 }
 
 fn may_roll_back(checks: &[&Call]) -> bool {
-    checks.iter().filter_map(|check| heard_note(check)).any(|note| note != "MinCommitTSPushed")
+    // These leave no rollback record, so a later inquiry overrides them.
+    let is_final =
+        |note| !["TTLExpirePessimisticRollback", "LockNotExistDoNothing"].contains(&note);
+    let latest = latest_inquiry(checks);
+    checks.iter().enumerate().any(|(at, check)| {
+        heard_note(check)
+            .is_some_and(|note| note != "MinCommitTSPushed" && (at >= latest || is_final(note)))
+    })
 }
 
-/// Only the latest inquiry counts, which began with a check of the primary key.
 fn lacks_secondary(checks: &[&Call]) -> bool {
-    let is_later = |check: &&&Call| check.request.method != Method::CheckTxnStatus;
-    checks.iter().rev().take_while(is_later).any(|check| heard_note(check) == Some("rolled back"))
+    checks[latest_inquiry(checks)..].iter().any(|check| {
+        check.request.method == Method::CheckSecondaryLocks
+            && heard_note(check) == Some("rolled back")
+    })
+}
+
+/// The place of the last check of the primary key, with which an inquiry begins.
+fn latest_inquiry(checks: &[&Call]) -> usize {
+    checks.iter().rposition(|check| check.request.method == Method::CheckTxnStatus).unwrap_or(0)
 }
 
 fn heard_note(call: &Call) -> Option<&str> {

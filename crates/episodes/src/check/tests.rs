@@ -197,6 +197,8 @@ fn a_resolver_is_at_fault_only_for_a_rollback_that_no_response_justifies() {
         trace["events"] = json!([
             trace["events"][0],
             {"ended": 0},
+            call(1, "CheckTxnStatus", "a", &delivered, &json!({"note": "LockNotExistDoNothing"})),
+            call(1, "CheckTxnStatus", "a", &delivered, &json!({})),
             call(1, "CheckSecondaryLocks", "b", &fate, &response),
             call(1, "ResolveLock", "a", &delivered, &json!({})),
         ]);

@@ -329,6 +329,12 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         scopes: resolvers::waits_for_async_commit,
     },
     KnownBug {
+        name: "tikv-client-memory-lock",
+        cause: cause_of("tikv-client-memory-lock"),
+        symptoms: &[UnresolvableLock, StuckClient],
+        scopes: resolvers::misses_memory_lock,
+    },
+    KnownBug {
         name: "tikv-client-checked-key",
         cause: cause_of("tikv-client-checked-key"),
         symptoms: OF_A_WRONG_DECISION,

@@ -12,8 +12,9 @@ use super::{
 use crate::{
     episode::{Fate, Kind},
     errors::StoreError,
-    trace::{Call, Flag, Method, Response, Ts},
+    trace::{Call, Flag, KeyError, KeyOp, Method, Response, Ts},
 };
+use std::collections::BTreeSet;
 
 /// A library's request for the state of another transaction.
 struct Inquiry<'a> {
@@ -114,6 +115,28 @@ pub(super) fn waits_for_async_commit(case: &Case<'_>) -> Vec<Scope> {
             && check.later.iter().all(|call| call.request.method == Method::CheckTxnStatus)
     });
     checks.iter().map(|check| Scope::Obstacle(check.start_ts)).collect()
+}
+
+/// The pessimistic locks that a client met again after a store had accepted their resolution.
+pub(super) fn misses_memory_lock(case: &Case<'_>) -> Vec<Scope> {
+    let mut scopes = Vec::new();
+    for resolution in inquiries(case, Library::TikvClient, Method::ResolveLock) {
+        let Inquiry { event, call, start_ts, .. } = resolution;
+        let is_its_lock = |error: &&KeyError| {
+            error.name == "KeyIsLocked"
+                && error.reason.as_deref() == Some(KeyOp::PessimisticLock.name())
+                && error.ts.get(&Ts::Start) == Some(&start_ts)
+        };
+        let (mut before, mut after) = (BTreeSet::new(), BTreeSet::new());
+        for (at, other) in case.trace.calls().filter(|(_, other)| other.client == call.client) {
+            let met = if at < event { &mut before } else { &mut after };
+            met.extend(other.errors().filter(is_its_lock).filter_map(|error| error.key));
+        }
+        if call.is_ok() && call.request.keys.is_empty() && !before.is_disjoint(&after) {
+            scopes.push(Scope::Obstacle(start_ts));
+        }
+    }
+    scopes
 }
 
 fn inquiries<'a>(case: &Case<'a>, library: Library, method: Method) -> Vec<Inquiry<'a>> {

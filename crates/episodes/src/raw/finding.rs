@@ -8,7 +8,7 @@ use super::{
     rows, shrink,
 };
 use crate::searching::{Failure, Group};
-use crate::{ClusterStep, Culprit, FindingReport, Party, Severity};
+use crate::{ClusterStep, Culprit, FindingReport, Party, Severity, check::by_known_bug};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -93,7 +93,7 @@ impl RawFinding {
             episodes: self.episodes,
             first_after_ms: self.first_after_ms,
             regions: BTreeMap::new(),
-            culprit: culprit(model, violation),
+            culprit: culprit(model, violation).or_else(|| by_known_bug(violation.known?)),
             setup: Some(rows::setup(&self.sequence, &self.trace)),
             sequence: rows::rows(&self.sequence, &self.trace, violation.call),
             records: BTreeMap::new(),

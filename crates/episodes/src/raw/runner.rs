@@ -1,7 +1,7 @@
 //! Executes waves for a search, counts what took effect, and finds the sequence behind a crash.
 
 use super::{
-    Bed, Call, RawFinding, Response, Sequence, Trace,
+    Bed, Call, Format, RawFinding, Response, Sequence, Trace,
     finding::{Failed, is_race, is_slow},
     known,
     overlap::Overlaps,
@@ -178,7 +178,7 @@ fn count_effects(totals: &mut Totals, wave: &[Sequence], traces: &[Trace]) {
             .iter()
             .any(|it| matches!(&it.response, Response::Pairs(it) if !it.0.is_empty()))
         {
-            add(&format!("{} episodes", sequence.setup.format.name()));
+            add(&reading_episodes(sequence.setup.format));
         }
         if trace.calls.iter().any(|it| it.response == Response::Lost) {
             totals.abandoned += 1;
@@ -189,6 +189,11 @@ fn count_effects(totals: &mut Totals, wave: &[Sequence], traces: &[Trace]) {
             totals.episodes += 1;
         }
     }
+}
+
+/// The name under which the totals count the episodes of a format that read a value back.
+pub(super) fn reading_episodes(format: Format) -> String {
+    format!("episodes that read values under {}", format.name())
 }
 
 impl Bench for Runner<'_> {

@@ -4,8 +4,11 @@
 //! whose data ages from wave to wave.
 
 use super::{
-    Bed, Flag, Format, Library, Sequence, Verb, finding::is_slow, generate::Generator,
-    library::LibraryGenerator, runner::Runner,
+    Bed, Flag, Format, Library, Sequence, Verb,
+    finding::is_slow,
+    generate::Generator,
+    library::LibraryGenerator,
+    runner::{Runner, reading_episodes},
 };
 use crate::searching::{Bench, Failure, Findings};
 use crate::{Observer, Totals, Trouble};
@@ -163,7 +166,7 @@ fn run_wave(
 }
 
 fn has_tested(totals: &Totals, format: Format) -> bool {
-    totals.events.contains_key(&format!("{} episodes", format.name()))
+    totals.events.contains_key(&reading_episodes(format))
 }
 
 /// Lists the steps that never took effect, and fails if a format was not tested.

@@ -90,6 +90,7 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("tikv-client-unsent-batch", Search, Defaults("a failed lookup of a region")),
     ("tikv-client-skips-writes", Search, NotCounted("Same mistake as `tikv-client-unsent-batch`")),
     ("tikv-client-missing-primary", Search, Defaults("a transaction across regions")),
+    ("tikv-client-memory-lock", Search, NotCounted("Upstream calls it unimplemented")),
     ("tikv-client-async-locks", Unrecorded, NotCounted("Upstream calls it unimplemented")),
     ("tikv-client-gc-tears-commit", Search, Special("`use_async_commit`")),
     ("write-after-import", Reading, API_V2),

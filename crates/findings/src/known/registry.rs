@@ -489,6 +489,16 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ..BLANK
     },
     KnownBug {
+        name: "tikv-client-memory-lock",
+        meaning: "A pessimistic lock of a dead transaction keeps blocking writes of its key",
+        cause: "The crate resolves it with ResolveLock, which misses the locks in a leader's memory",
+        severity: Stall,
+        affected: all_of("tikv-client 0.4.0"),
+        workaround: Some("Set pessimistic-txn.in-memory to false"),
+        matcher: OF_MEMORY_LOCKS,
+        ..BLANK
+    },
+    KnownBug {
         name: "tikv-client-async-locks",
         meaning: "Locks of an abandoned async commit stay until garbage collection",
         cause: "Reads and writes never resolve them (`transaction/lock.rs`)",

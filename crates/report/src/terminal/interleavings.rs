@@ -75,6 +75,10 @@ pub(crate) fn findings(it: &Interleavings, around: &RunContext, room: usize) -> 
         let plan = around.repeat.as_ref().and_then(|_| Plan::read(file.as_ref()).ok());
         let words = plan.map_or_else(|| shell_word(&file), |it| it.named_again(file.as_ref()));
         rows.push(EndingRow::command("replay", format!("jepsen-tikv replay {words}")));
+        if it.findings.iter().any(|finding| finding.number != first.number) {
+            let others = "Each finding has a file with its number, whose replay lists its steps.";
+            rows.push(EndingRow::prose("", others));
+        }
     }
     rows
 }

@@ -46,7 +46,7 @@ struct Programs {
 }
 
 /// Holds the programs of a configuration, unless they are held already. Fails if the build that
-/// was held is lost.
+/// was held is lost, or if the client's program does not exist.
 pub fn hold(config: &Config) -> Result<(), UnderTestError> {
     config.require_arguments()?;
     let mut words: Vec<PathBuf> =
@@ -60,6 +60,15 @@ pub fn hold(config: &Config) -> Result<(), UnderTestError> {
         let file = if index == 0 { on_path(word) } else { None };
         programs.hold(word, file.as_ref().unwrap_or(word));
         programs.resolve(word)?;
+    }
+    if let Some(command) = &config.workload.client_command
+        && let Some(program) = words.first()
+        && !programs.held.contains_key(program)
+        && !program.is_file()
+        && on_path(program).is_none()
+    {
+        let why = format!("--client-command {command}: its program does not exist");
+        return Err(UnderTestError::Unsuited(why));
     }
     Ok(())
 }
