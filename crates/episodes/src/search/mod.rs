@@ -193,8 +193,8 @@ fn with_names(sentence: &str, names: &[&str]) -> String {
     let is_in_word = |it: char| it.is_alphanumeric() || it == '.';
     let rename = |piece: &str| {
         let word = piece.trim_end_matches(|it| !is_in_word(it));
-        let named = (1..).zip(names).find(|(number, _)| word == format!("T{number}"));
-        named.map_or_else(|| piece.into(), |(_, name)| piece.replace(word, name))
+        let client = (1..).zip(names).find(|(number, _)| word == format!("T{number}"));
+        client.map_or_else(|| piece.into(), |(_, name)| piece.replace(word, name))
     };
     sentence.split_inclusive(|it| !is_in_word(it)).map(rename).collect::<Vec<String>>().concat()
 }
