@@ -104,7 +104,7 @@ impl NightlyArgs {
     /// Runs a night, or merges the shards of one.
     pub fn run(&self) -> Result<Exit, Failure> {
         let Some(NightlyCommand::Merge(merge)) = &self.command else {
-            return ending(nightly::run(&self.night()?, &read_test_flags));
+            return ending(nightly::run(&self.night()?, &read_runnable_test));
         };
         let mut options = MergeOptions::new(merge.shards.clone(), merge.out.clone(), EXIT_CODES);
         options.github_annotations = merge.github_annotations;
@@ -136,6 +136,13 @@ impl NightlyArgs {
         options.github_annotations = self.github_annotations;
         Ok(options)
     }
+}
+
+/// Unlike a merge, a nightly run needs the client program on this machine.
+fn read_runnable_test(words: &[String]) -> Result<Plan, String> {
+    let plan = read_test_flags(words)?;
+    targets::process::programs::require_client(&plan.config).map_err(|error| error.to_string())?;
+    Ok(plan)
 }
 
 /// Parses the words of a command line that begins with `test`, as a user would type them.

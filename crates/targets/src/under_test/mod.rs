@@ -146,6 +146,7 @@ impl UnderTest {
         async move {
             let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
             crate::process::programs::hold(config)?;
+            crate::process::programs::require_client(config)?;
             refuse_without_disks(config)?;
             refuse_without_library(config)?;
             refuse_without_namespaces(config)?;

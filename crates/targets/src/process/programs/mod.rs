@@ -46,7 +46,7 @@ struct Programs {
 }
 
 /// Holds the programs of a configuration, unless they are held already. Fails if the build that
-/// was held is lost, or if the client's program does not exist.
+/// was held is lost.
 pub fn hold(config: &Config) -> Result<(), UnderTestError> {
     config.require_arguments()?;
     let mut words: Vec<PathBuf> =
@@ -61,16 +61,18 @@ pub fn hold(config: &Config) -> Result<(), UnderTestError> {
         programs.hold(word, file.as_ref().unwrap_or(word));
         programs.resolve(word)?;
     }
-    if let Some(command) = &config.workload.client_command
-        && let Some(program) = words.first()
-        && !programs.held.contains_key(program)
-        && !program.is_file()
-        && on_path(program).is_none()
-    {
-        let why = format!("--client-command {command}: its program does not exist");
-        return Err(UnderTestError::Unsuited(why));
-    }
     Ok(())
+}
+
+/// Fails if the program of the client's command is neither held nor a file.
+pub fn require_client(config: &Config) -> Result<(), UnderTestError> {
+    let Some(command) = &config.workload.client_command else { return Ok(()) };
+    let exists =
+        |program: &Path| is_held(program) || program.is_file() || on_path(program).is_some();
+    if command.words().first().is_none_or(|program| exists(program.as_ref())) {
+        return Ok(());
+    }
+    Err(UnderTestError::Unsuited(format!("--client-command {command}: its program does not exist")))
 }
 
 /// Returns true if a program can be started whether or not its file still exists.
