@@ -84,6 +84,14 @@ fn a_skipped_check_is_new_if_pd_refused_no_route() {
 }
 
 #[test]
+fn a_lock_that_survives_its_resolution_is_new_unless_it_is_pessimistic() {
+    let original = Recording::of("tikv-client-memory-lock").0.to_string();
+    let altered = original.replace(r#""reason":"PessimisticLock""#, r#""reason":"Put""#);
+    let recording = Recording(serde_json::from_str(&altered).expect("JSON"));
+    assert!(recording.unexplained().contains(&UnresolvableLock));
+}
+
+#[test]
 fn a_cause_that_had_ended_explains_nothing() {
     let commit = |key, start_ts: u64| {
         call("Commit", key, &json!({"start_ts": start_ts, "commit_ts": start_ts + 1}))
