@@ -22,6 +22,7 @@ use std::{
 /// The known keys of TiKV's configuration; any other is taken for a mistake.
 const TIKV_KEYS: &[&str] = &[
     "memory-usage-limit",
+    "security.redact-info-log",
     "server.graceful-shutdown-timeout",
     "server.simplify-metrics",
     "storage.api-version",
@@ -64,7 +65,8 @@ const TIKV_KEYS: &[&str] = &[
     "raftstore.consistency-check-interval",
     "coprocessor.consistency-check-method",
 ];
-const PD_KEYS: [&str; 3] = ["election-interval", "tick-interval", "replication.max-replicas"];
+const PD_KEYS: [&str; 4] =
+    ["election-interval", "tick-interval", "replication.max-replicas", "security.redact-info-log"];
 
 /// The flags of pd-server that are used.
 #[derive(Debug, Parser)]

@@ -14,6 +14,10 @@ use toml::{Table, Value};
 /// A dotted key and its value.
 pub type Setting = (&'static str, Value);
 
+/// Newer servers hide keys in their logs by default. Ours hold only the test's keys, which
+/// explanations need. Every release of both servers accepts a boolean.
+const REDACT_LOG: &str = "security.redact-info-log";
+
 /// TiKV's configuration file.
 pub fn tikv(
     shape: &ClusterShape,
@@ -30,7 +34,7 @@ pub fn tikv_with(
     further: Vec<Setting>,
     given: &[&ServerSetting],
 ) -> String {
-    let mut settings = [small(), further].concat();
+    let mut settings = [small(), vec![(REDACT_LOG, false.into())], further].concat();
     if shape.profile == Profile::Fast {
         settings.extend(fast());
     }
@@ -70,7 +74,7 @@ fn excludes(given: &ServerSetting, (key, own): &Setting) -> bool {
 
 /// PD's configuration file.
 pub fn pd(max_replicas: u32, given: &[&ServerSetting]) -> String {
-    file(vec![("replication.max-replicas", max_replicas.into())], given)
+    file(vec![("replication.max-replicas", max_replicas.into()), (REDACT_LOG, false.into())], given)
 }
 
 /// Settings for several stores on one small machine: few files, little memory, no reserved space. A
@@ -216,6 +220,16 @@ mod tests {
 
     fn with(setting: &str) -> Table {
         parsed(&tikv(&ClusterShape::default(), None, &[&setting.parse().expect(setting)]))
+    }
+
+    #[test]
+    fn logs_have_keys_unless_the_user_hides_them() {
+        let hiding: ServerSetting = "security.redact-info-log=true".parse().expect("a setting");
+        for (given, is_hidden) in [(&[][..], false), (&[&hiding], true)] {
+            for file in [tikv(&ClusterShape::default(), None, given), pd(3, given)] {
+                assert_eq!(parsed(&file)["security"]["redact-info-log"].as_bool(), Some(is_hidden));
+            }
+        }
     }
 
     #[test]
