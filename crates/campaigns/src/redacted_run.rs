@@ -210,9 +210,9 @@ impl Filter {
             (Contents::ServerLog, Some(keys)) => keys.redact_log(&self.secrets.hide_in(line)),
             (Contents::ServerLog, None) => line.to_owned(),
             (Contents::ClientLog, _) => {
-                let mut line = self.secrets.hide_in(line);
-                self.redaction.iter().for_each(|redaction| redaction.error(&mut line));
-                line
+                let line = self.secrets.hide_in(line);
+                let redaction = self.redaction.as_ref();
+                redaction.map(|redaction| redaction.client_text(&line)).unwrap_or(line)
             }
             _ => self.sentence(line),
         }

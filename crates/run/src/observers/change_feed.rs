@@ -34,7 +34,12 @@ use std::{
     thread::JoinHandle,
     time::Duration,
 };
-use targets::{UnderTestError, observe::observed_cluster::ObservedCluster, under_test::UnderTest};
+use targets::{
+    UnderTestError,
+    observe::observed_cluster::ObservedCluster,
+    redaction::{OwnKeys, REDACTED, Redaction},
+    under_test::UnderTest,
+};
 use text::progress::Progress;
 use tokio::{
     sync::watch,
@@ -75,7 +80,8 @@ impl<'a> Subscribers<'a> {
         let first_ts = first_ts(stage).await?;
         let file = BufWriter::new(File::create_new(path).map_err(RunError::System)?);
         let (records, received) = mpsc::channel();
-        let writer = std::thread::spawn(move || write(file, &received));
+        let keys = Redaction::of(&stage.plan.config).and_then(|redaction| redaction.keys);
+        let writer = std::thread::spawn(move || write(file, &received, keys.as_ref()));
         let mode =
             if stage.workload.is_transactional() { KeyMode::Transactional } else { KeyMode::Raw };
         // Records after the last one have no reader.
@@ -232,9 +238,30 @@ fn transactions(stage: &Stage<'_, UnderTest>) -> Arc<DirectTransactions> {
     DirectTransactions::new(stage.direct_library(), options, Arc::default())
 }
 
-fn write(mut file: impl Write, records: &mpsc::Receiver<Record>) -> io::Result<()> {
+/// Removes what a faulty store, or a region's error, tells of other applications.
+fn redact(record: &mut Record, keys: &OwnKeys) {
+    match record {
+        Record::Row(_, row) if !keys.contains(&row.key.0) => {
+            row.key.0 = keys.placeholder(&row.key.0, 0);
+            for value in row.value.iter_mut().chain(&mut row.old_value) {
+                value.0 = REDACTED.into();
+            }
+        }
+        Record::Ended { why, .. } => *why = keys.redact_error(why),
+        _ => {}
+    }
+}
+
+fn write(
+    mut file: impl Write,
+    records: &mpsc::Receiver<Record>,
+    keys: Option<&OwnKeys>,
+) -> io::Result<()> {
     writeln!(file, "{HEADER}")?;
-    for record in records {
+    for mut record in records {
+        if let Some(keys) = keys {
+            redact(&mut record, keys);
+        }
         // In one piece, so that `--fail-fast` finds whole lines in the file.
         file.write_all((serde_json::to_string(&record)? + "\n").as_bytes())?;
         if record == Record::End {

@@ -15,7 +15,7 @@ pub(crate) mod service_meter;
 use client::{RawKv, Reply, direct::called_by};
 use clock::Clock;
 use histories::{
-    Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle,
+    Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle, Seen, Step,
     Transaction, What,
 };
 use judge::measurements::{ended_early::EndedEarly, outages::Outages};
@@ -31,7 +31,7 @@ use std::{
     },
     time::Duration,
 };
-use targets::redaction::Redaction;
+use targets::redaction::{Redaction, ResponseFilter};
 use transactions::requests::Caller;
 use workload::transactions::Draft;
 
@@ -47,6 +47,8 @@ pub struct Recording {
     recorder: RecorderHandle,
     /// What every event loses before anybody sees it.
     redaction: OnceLock<Redaction>,
+    /// What every response loses on a shared cluster, before even the workload sees it.
+    responses: OnceLock<ResponseFilter>,
     /// Receives a copy of every event.
     copies: OnceLock<Sender<RecordedEvent>>,
     /// The end of the last suspension of the tester that was recorded, or the recording's start.
@@ -96,6 +98,7 @@ impl Recording {
             clock,
             recorder,
             redaction: OnceLock::new(),
+            responses: OnceLock::new(),
             copies: OnceLock::new(),
             resumed: Mutex::new(tokio::time::Instant::now()),
             previews: crate::recording::previews::Previews::default(),
@@ -118,6 +121,9 @@ impl Recording {
 
     /// Removes what is private from every event from now on.
     pub(crate) fn redact(&self, redaction: Redaction) {
+        if let Some(keys) = &redaction.keys {
+            let _ = self.responses.set(ResponseFilter::new(keys.clone()));
+        }
         let _ = self.redaction.set(redaction);
     }
 
@@ -389,8 +395,11 @@ impl Client {
         let invoked_ns = self.shared.clock.now_ns().max(self.free_ns);
         self.shared.note_open(self.id, Some(invoked_ns));
         let caller = Caller { client: self.id, invoke_ns: invoked_ns };
+        if let Some(responses) = self.shared.responses.get() {
+            responses.note_steps(&draft.steps);
+        }
         let begun = called_by(caller, library.begin(draft.mode, &draft.steps, timeout)).await;
-        let writes = begun.as_ref().map_or_else(|_| Vec::new(), |open| draft.writes(open.seen()));
+        let writes = begun.as_ref().map_or_default(|open| self.writes(draft, open.seen()));
         let steps = [draft.steps.as_slice(), &writes].concat();
         let transaction = Transaction { mode: draft.mode, steps, ..Transaction::default() };
         self.shared.note_written_keys(&transaction);
@@ -407,6 +416,14 @@ impl Client {
         self.completed(kind, operation, invoked_ns, reply, records)
     }
 
+    /// The writes that follow a draft's reads. None derives from another application's value.
+    fn writes(&self, draft: &Draft, seen: &[Seen]) -> Vec<Step> {
+        let Some(responses) = self.shared.responses.get() else { return draft.writes(seen) };
+        let mut seen = seen.to_vec();
+        responses.seen(&mut seen);
+        draft.writes(&seen)
+    }
+
     /// Makes a read that blocks, and records it.
     pub(crate) fn read_blocking(&mut self, operation: Operation, read: impl FnOnce() -> Reply) {
         let invoked_ns = self.shared.clock.now_ns().max(self.free_ns);
@@ -416,6 +433,9 @@ impl Client {
 
     /// Records an invocation. Returns true if the completion is to be recorded, too.
     fn invoked(&self, operation: &Operation, invoked_ns: u64) -> bool {
+        if let Some(responses) = self.shared.responses.get() {
+            responses.note(operation);
+        }
         let records = self.shared.records.load(Ordering::Relaxed);
         if records {
             let (process, invoke) = (Process::Client(self.id), What::Invoke(operation.clone()));
@@ -438,7 +458,12 @@ impl Client {
         let returned_ns = shared.clock.now_ns().max(invoked_ns);
         self.free_ns = returned_ns + 1;
         let (outcome, error) = match reply.outcome {
-            client::RequestOutcome::Ok(answer) => (Outcome::Ok(answer), None),
+            client::RequestOutcome::Ok(mut answer) => {
+                if let Some(responses) = shared.responses.get() {
+                    responses.answer(&mut answer);
+                }
+                (Outcome::Ok(answer), None)
+            }
             client::RequestOutcome::NotApplied(error) => (Outcome::Fail, Some(error.message)),
             client::RequestOutcome::Unknown(error) => (Outcome::Info, Some(error.message)),
         };

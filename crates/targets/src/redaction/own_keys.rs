@@ -28,7 +28,7 @@ impl OwnKeys {
 
     /// Returns true for a key of ours in any form: plain or encoded, with or without the prefixes
     /// of API V2 and of the engine, and with or without a timestamp.
-    pub(super) fn contains(&self, key: &[u8]) -> bool {
+    pub fn contains(&self, key: &[u8]) -> bool {
         let is_own = |key: &[u8]| key.starts_with(&self.range.0) || key == self.range.1;
         let is_own_in_any_api = |key: &[u8]| {
             let in_keyspace = |mode: KeyMode| key.strip_prefix(&mode.prefix()).is_some_and(is_own);
@@ -38,6 +38,14 @@ impl OwnKeys {
             is_own_in_any_api(key)
                 || decode_first(key).is_some_and(|(decoded, _)| is_own_in_any_api(&decoded))
         })
+    }
+
+    /// Returns what is recorded in place of a foreign key. It is under the prefix, but outside the
+    /// range of every request, on the same side as that key.
+    pub fn placeholder(&self, foreign: &[u8], number: usize) -> Key {
+        let prefix = self.range.0.as_slice();
+        let side = if foreign < prefix { '!' } else { '~' };
+        [prefix, format!("{side}foreign-{number:05}").as_bytes()].concat()
     }
 
     /// Moves a region's bound to the nearer end of the prefix, unless it is ours or empty. The

@@ -151,3 +151,36 @@ fn bounds_are_clamped_to_the_prefix() {
     redaction().json(&mut stored);
     assert_eq!(stored, event("jepsen-tikv/", "jepsen-tikv0"));
 }
+
+#[test]
+fn a_clients_text_is_redacted_like_a_log_wherever_it_is_stored() {
+    let redaction = Redaction { is_direct: false, ..redaction() };
+    for text in [
+        "Stale Epoch for region [{Region[107] KeyRange[customer/alice]:[order/4111]}]",
+        "Stale Epoch for region [{Region[107] KeyRange[alice]:[user4111]}]",
+        "Stale Epoch for region [{Region[107] KeyRange[]:[4111]}]",
+        "Stale Epoch at customer/alice\nand at \"card 4111\"",
+    ] {
+        let mut error = text.to_owned();
+        redaction.error(&mut error);
+        let mut operation = json!({"process": 1, "error": text, "attempts": [{"error": text}]});
+        let mut report = json!({"exits": [{"stderr": [text]}], "malformed": text});
+        redaction.json(&mut operation);
+        redaction.json(&mut report);
+        let stored = format!("{error} {operation} {report}");
+        assert!(!stored.contains("alice") && !stored.contains("4111"), "{stored}");
+        assert_eq!(stored.matches("Stale Epoch").count(), 5, "{stored}");
+        assert_eq!(redaction.client_text(&error), error);
+    }
+    let harmless = format!("NotLeader for {OWN} at 10.0.0.1:20160; its log is /a/logs/clients.log");
+    assert_eq!(redaction.client_text(&harmless), harmless);
+}
+
+#[test]
+fn replicas_that_differ_on_a_foreign_key_do_not_reveal_it() {
+    let difference = |key: &str, value: &str| json!({"region": 2, "key": key, "replicas": [[1, "absent"], [2, {"value": value}]]});
+    let mut stored = json!([difference(FOREIGN, "card"), difference(OWN, "1-1")]);
+    redaction().json(&mut stored);
+    let hidden = difference("jepsen-tikv/!foreign-00000", "?");
+    assert_eq!(stored, json!([hidden, difference(OWN, "1-1")]));
+}

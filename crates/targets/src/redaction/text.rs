@@ -10,7 +10,8 @@ use super::{
 };
 use client::pd_http::to_hex;
 
-pub(super) const REDACTED: &str = "?";
+/// What stands for a key or a value of another application.
+pub const REDACTED: &str = "?";
 /// Endings of the labels of a key or a value.
 const DATA: [&str; 7] = ["key", "value", "primary", "primary_lock", "prefix", "hex", "_val"];
 /// Endings of the labels that data, a number or a sentence may follow.
@@ -31,7 +32,8 @@ const DEPTH_MAX: usize = 4;
 pub(super) enum Origin {
     /// The response to a request of ours. Only what looks like data is removed.
     Error,
-    /// A server's log, which may quote anybody's request. Only plain words and numbers are kept.
+    /// A server's log or a client's text, which may quote any key. Only plain words and numbers
+    /// are kept.
     Log,
 }
 
@@ -85,6 +87,8 @@ struct Scanner<'a> {
     expected: Expected,
     /// The number of open brackets since a label of data.
     data_brackets: usize,
+    /// The length of `kept` after the last bracket that closed data.
+    data_end: Option<usize>,
     kept: String,
 }
 
@@ -101,6 +105,7 @@ impl OwnKeys {
             depth,
             expected: Expected::Anything,
             data_brackets: 0,
+            data_end: None,
             kept: String::with_capacity(text.len()),
         };
         while let Some((token, rest)) = tokens::first(text) {
@@ -132,18 +137,24 @@ impl Scanner<'_> {
         if self.data_brackets > 0 { Expected::Data } else { expected }
     }
 
+    /// Returns true if a bracket here would hold the second bound of `KeyRange[start]:[end]`.
+    fn continues_range(&self) -> bool {
+        self.data_end.is_some_and(|end| matches!(self.kept[end..].trim(), ":" | "-" | "," | ".."))
+    }
+
     fn separator(&mut self, character: char) {
         match character {
             '[' | '(' | '{' => {
                 let opens_data = match self.take_expected() {
                     Expected::Data | Expected::Bound => true,
                     Expected::PerhapsData => character == '[' || !self.kept.ends_with(' '),
-                    _ => false,
+                    _ => character == '[' && self.continues_range(),
                 };
                 self.data_brackets += usize::from(opens_data);
             }
             ']' | ')' | '}' => {
                 self.expected = Expected::Anything;
+                self.data_end = (self.data_brackets > 0).then_some(self.kept.len() + 1);
                 self.data_brackets = self.data_brackets.saturating_sub(1);
             }
             ',' | ';' | '\n' => self.expected = Expected::Anything,
@@ -156,9 +167,11 @@ impl Scanner<'_> {
         let readings = listed_bytes(items);
         // A list of stores or peers has small numbers.
         let looks_like_data = readings[0].len() > 2 && readings[0].iter().any(|byte| *byte >= b' ');
-        let is_data = self.take_expected().may_be_data() || looks_like_data;
+        let is_data =
+            self.take_expected().may_be_data() || looks_like_data || self.continues_range();
         let is_kept = !is_data || readings.iter().any(|key| self.keys.contains(key));
         self.kept.extend(["[", if is_kept { items } else { REDACTED }, "]"]);
+        self.data_end = is_data.then_some(self.kept.len());
     }
 
     /// Returns the text that is left.
@@ -271,13 +284,15 @@ pub(super) fn looks_like_data(word: &str, expected: Expected) -> bool {
         || word.split(|character: char| !character.is_ascii_alphanumeric()).any(is_hex)
 }
 
-/// Returns true for a word of a sentence, a number, an address or a place in the source.
+/// Returns true for a word of a sentence, a number, an address, a place in the source, or the path
+/// of the clients' log.
 fn is_plain(word: &str) -> bool {
     let word = word.trim_end_matches(':');
     let is_source = [".rs", ".go", ".cc", ".h"]
         .iter()
         .any(|extension| word.split_once(':').is_some_and(|(file, _)| file.ends_with(extension)));
-    if is_source || WITH_SLASH.iter().any(|known| word.eq_ignore_ascii_case(known)) {
+    let is_log = word.ends_with("/logs/clients.log");
+    if is_source || is_log || WITH_SLASH.iter().any(|known| word.eq_ignore_ascii_case(known)) {
         return true;
     }
     let word = word.trim_start_matches("http://").trim_start_matches("https://");

@@ -78,7 +78,7 @@ fn copy_lines(stderr: ChildStderr, mut log: File, redaction: Option<&Redaction>)
     while let Ok(1..) = stderr.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes) {
         let mut line = String::from_utf8_lossy(bytes.trim_ascii_end()).into_owned();
         if let Some(redaction) = redaction {
-            redaction.error(&mut line);
+            line = redaction.client_text(&line);
         }
         let _ = log.write_all((line + "\n").as_bytes());
         bytes.clear();
