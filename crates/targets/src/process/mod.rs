@@ -4,6 +4,7 @@
 
 pub(crate) mod held_port;
 mod identity;
+pub(crate) mod killed_store;
 pub mod listening;
 mod machine;
 pub mod own_program;

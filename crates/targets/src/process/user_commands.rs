@@ -11,11 +11,11 @@ use nix::{
     unistd::Pid,
 };
 use plan::config::hide_arguments;
-use serde::{Deserialize, Serialize};
 use std::{
     io::Read,
     net::{TcpStream, ToSocketAddrs},
     os::unix::process::CommandExt,
+    path::Path,
     process::{Command, Stdio},
     time::{Duration, Instant},
 };
@@ -28,18 +28,6 @@ const CONNECT_WITHIN: Duration = Duration::from_secs(2);
 const POLL: Duration = Duration::from_millis(50);
 /// The number of bytes of a command's complaint that are read.
 const COMPLAINT_BYTES_MAX: u64 = 16 << 10;
-
-/// A store that was killed by the user's command, and how it is started again.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct KilledStore {
-    /// The store's id.
-    pub store: StoreId,
-    /// The store's address, `host:port`.
-    pub address: String,
-    /// The words of the command that starts it, without placeholders.
-    pub start: Vec<String>,
-}
 
 /// The words of a command for one store: `{store}` is its id, `{addr}` its `host:port`, `{host}`
 /// the host alone.
@@ -59,13 +47,17 @@ pub fn filled(words: &[String], store: StoreId, address: &str) -> Result<Vec<Str
     Ok(words.iter().map(fill).collect())
 }
 
-/// Carries a command out, and ends it and its children if it takes too long.
+/// Runs a command in a directory, or else in the current one. Kills it and its children if it takes
+/// too long.
 #[expect(clippy::disallowed_methods, reason = "real processes are not simulated")]
-pub fn carry_out(words: &[String]) -> Result<(), String> {
+pub fn carry_out(words: &[String], directory: Option<&Path>) -> Result<(), String> {
     let (program, arguments) = words.split_first().ok_or("the command is empty")?;
     // The arguments may be secret, and so may `NAME=VALUE` in place of the program.
     let shown = program.split('=').next().unwrap_or_default();
     let mut command = Command::new(program);
+    if let Some(directory) = directory {
+        command.current_dir(directory);
+    }
     // The command may start a store.
     crate::process::proxies::bypass(&mut command, &[]);
     command.args(arguments).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
@@ -152,12 +144,12 @@ mod tests {
 
     #[test]
     fn a_command_that_fails_says_why() {
-        let run = |script: &str| carry_out(&["sh".into(), "-c".into(), script.into()]);
+        let run = |script: &str| carry_out(&["sh".into(), "-c".into(), script.into()], None);
         assert_eq!(run("exit 0"), Ok(()));
-        let why = carry_out(&words("ls /no/such/secret")).expect_err("failed");
+        let why = carry_out(&words("ls /no/such/secret"), None).expect_err("failed");
         assert!(why.starts_with("`ls` failed (exit status: 2): ls: "), "{why}");
         assert!(why.contains("<hidden>") && !why.contains("secret"), "{why}");
-        let why = carry_out(&words("/no/such/program")).expect_err("failed");
+        let why = carry_out(&words("/no/such/program"), None).expect_err("failed");
         assert!(why.starts_with("cannot start /no/such/program"), "{why}");
     }
 }

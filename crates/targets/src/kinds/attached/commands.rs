@@ -1,18 +1,17 @@
 //! Kills and starts attached stores with the user's commands. These run on the tester's machine, so
-//! its record undoes a kill, and no host can.
+//! its record undoes a kill, and its own undo timer runs `heal` if the tester dies.
 
 use super::AttachedCluster;
 use crate::{
     UnderTestError,
     kinds::deployment::Restarts,
-    process::user_commands::{self, KilledStore},
-    remote::host_shell::{SERVES_WITHIN, in_parallel},
+    process::{
+        killed_store::{GONE_WITHIN, KilledStore, PendingCommand},
+        user_commands,
+    },
+    remote::host_shell::in_parallel,
 };
 use nemesis::{ProcessState, StoreId};
-use std::time::Duration;
-
-/// The time in which a killed store must be gone.
-const GONE_WITHIN: Duration = Duration::from_secs(30);
 
 impl AttachedCluster {
     /// The commands for these stores: one that kills, and one that starts it again.
@@ -29,10 +28,17 @@ impl AttachedCluster {
             let address = address.ok_or_else(|| format!("there is no store-{store}"))?;
             let filled = |words| user_commands::filled(words, *store, &address);
             let (kill, start) = (filled(kill)?, filled(start)?);
-            Ok((KilledStore { store: *store, address, start }, kill))
+            Ok((KilledStore { store: *store, address, start, pending: None }, kill))
         };
         let all: Result<_, String> = stores.iter().map(of).collect();
         all.map_err(UnderTestError::Process)
+    }
+
+    /// Records which command is running for a killed store, if any.
+    fn note(&self, store: &KilledStore, pending: Option<PendingCommand>) -> Result<(), String> {
+        let Some(record) = &self.record else { return Ok(()) };
+        let noted = record.note_killed(KilledStore { pending, ..store.clone() });
+        noted.map_err(|error| error.to_string())
     }
 
     /// Goes by the store's process where that is known, or else by its listener.
@@ -61,18 +67,21 @@ impl Restarts for AttachedCluster {
         }
         // The fault is noted first, so that a half-applied one is undone too.
         if let Some(record) = &self.record {
-            record.note_killing(commands.iter().map(|(it, _)| it.clone()).collect())?;
+            let armed = self.timer().and_then(|timer| timer.arm_heal(&record.directory()));
+            armed.map_err(UnderTestError::Process)?;
         }
+        side_by_side(&commands, |(store, _)| self.note(store, Some(PendingCommand::Kill)))?;
         for store in stores {
             let is_known = self.stores[store].process.is_some() || self.ssh.get(*store).is_some();
             self.killed.insert(*store, is_known);
         }
-        side_by_side(&commands, |(_, kill)| user_commands::carry_out(kill))?;
+        side_by_side(&commands, |(_, kill)| user_commands::carry_out(kill, None))?;
         side_by_side(&commands, |(it, _)| {
             let seconds = GONE_WITHIN.as_secs();
-            user_commands::within(GONE_WITHIN, || !self.runs(it)).then_some(()).ok_or_else(|| {
-                format!("store-{} is still running {seconds} s after --kill-command", it.store)
-            })
+            user_commands::within(GONE_WITHIN, || !self.runs(it)).then_some(()).ok_or_else(
+                || format!("store-{} is still running {seconds} s after --kill-command", it.store),
+            )?;
+            self.note(it, None)
         })?;
         for store in stores {
             self.stores.entry(*store).and_modify(|place| place.process = None);
@@ -87,15 +96,10 @@ impl Restarts for AttachedCluster {
             return Ok(());
         }
         let commands = self.commands_for(&killed)?;
-        side_by_side(&commands, |(it, _)| {
-            // A store that was not killed after all need not be started.
-            let runs = || user_commands::serves(&it.address);
-            user_commands::carry_out(&it.start).or_else(|why| runs().then_some(()).ok_or(why))?;
-            let serves = user_commands::await_serving(&it.address, true, SERVES_WITHIN);
-            serves.then_some(()).ok_or_else(|| {
-                let (store, address) = (it.store, &it.address);
-                format!("store-{store} is not serving at {address} after --start-command")
-            })
+        side_by_side(&commands, |(store, _)| {
+            self.note(store, Some(PendingCommand::Start))?;
+            // `heal` need not wait for the effect of a command that has failed.
+            store.start(None).map(drop).or_else(|why| self.note(store, None).and(Err(why)))
         })?;
         for (it, _) in commands {
             if self.killed.get(&it.store) == Some(&true) {

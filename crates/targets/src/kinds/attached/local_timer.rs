@@ -1,11 +1,12 @@
-//! The hosts' undo timer, for the stores of an attached cluster that run on the tester's machine.
+//! The hosts' undo timer, on the tester's own machine.
 //!
 //! The tester sends its signals itself, because a shell would blur their times. The timer is a
-//! process in a session of its own, and resumes the stores when the tester stops renewing its lease.
+//! process in a session of its own. When the tester stops renewing its lease, the timer resumes the
+//! stores here, and runs `heal` for what only the undo record knows.
 
 use super::SshStores;
 use crate::{
-    process::ProcessIdentity,
+    process::{ProcessIdentity, own_program},
     remote::{
         host_shell::{Login, Process, Shell, THIS_MACHINE, Transport},
         shell::new_run,
@@ -14,6 +15,7 @@ use crate::{
 };
 use std::{
     collections::BTreeMap,
+    path::Path,
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering},
@@ -24,7 +26,7 @@ use std::{
 pub struct LocalTimer {
     shell: Arc<Shell>,
     boot_id: String,
-    /// True from the first pause on. Before that, there is no lease to renew.
+    /// True from the first fault on. Before that, there is no lease to renew.
     is_started: AtomicBool,
 }
 
@@ -49,6 +51,18 @@ impl LocalTimer {
         self.call_for_each("arm_resume", processes)
     }
 
+    /// Makes the timer heal the run in this directory, if the tester is lost before the run's end.
+    pub fn arm_heal(&self, run: &Path) -> Result<(), String> {
+        self.is_started.store(true, Ordering::Relaxed);
+        let paths = [
+            std::env::current_dir().unwrap_or_default(),
+            own_program::installed_path(),
+            run.into(),
+        ];
+        let [directory, program, run] = paths.map(|path| path.display().to_string());
+        self.shell.call(&["here", "arm_heal", &directory, &program, &run]).map(drop)
+    }
+
     /// Releases the timer from processes that run again.
     pub fn disarm(&self, processes: &[ProcessIdentity]) {
         if let Err(error) = self.call_for_each("disarm_resume", processes) {
@@ -62,7 +76,7 @@ impl LocalTimer {
             start: format!("{}/{}", self.boot_id, identity.start_ticks),
         };
         let processes: Vec<Process> = processes.iter().map(in_script).collect();
-        let mut words = vec!["each", function];
+        let mut words = vec!["here", "each", function];
         for Process { pid, start } in &processes {
             // The PID also serves as the fault's name.
             words.extend([pid.as_str(), pid, start]);

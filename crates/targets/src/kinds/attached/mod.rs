@@ -52,7 +52,7 @@ pub struct AttachedCluster {
     stores: BTreeMap<StoreId, StorePlace>,
     reported: BTreeSet<StoreId>,
     ssh: Arc<SshStores>,
-    /// The undo timer of the stores on this machine, or why they have none. `None` without such stores.
+    /// This machine's undo timer, or why it has none. `None` until the cluster is found.
     timer: Option<Result<Arc<LocalTimer>, String>>,
     leases: Option<Leases>,
     /// The user's commands that kill a store and start it again.
@@ -85,6 +85,15 @@ impl AttachedCluster {
                     let reached = SshStores::reach(&ssh, &destinations);
                     cluster.ssh = Arc::new(reached.map_err(UnderTestError::Process)?);
                 }
+                cluster.timer = Some(LocalTimer::new().map(Arc::new));
+                if cluster.commands.is_some()
+                    && let Err(why) = cluster.timer()
+                {
+                    return Err(UnderTestError::MissingPrerequisite(format!(
+                        "killed stores could not restart without the tester on {why}; or omit \
+                         --kill-command"
+                    )));
+                }
                 for store in stores {
                     cluster.add(store);
                 }
@@ -108,9 +117,6 @@ impl AttachedCluster {
                 None
             }
         };
-        if process.is_some() {
-            self.timer.get_or_insert_with(|| LocalTimer::new().map(Arc::new));
-        }
         self.logs.extend(process.as_ref().and_then(|it| AttachedLog::of(id, it)));
         self.stores.insert(id, StorePlace { address, status: None, process });
     }
@@ -136,7 +142,12 @@ impl AttachedCluster {
 
     /// Returns the reason why not every store can be paused, if there is one.
     pub fn why_no_pauses(&self) -> Option<String> {
-        let here = self.timer.as_ref().and_then(|timer| timer.as_ref().err());
+        let here = match &self.timer {
+            Some(Err(why)) if self.stores.values().any(|place| place.process.is_some()) => {
+                Some(why)
+            }
+            _ => None,
+        };
         let why_no_timer =
             here.or_else(|| self.stores.keys().find_map(|id| self.ssh.why_no_timer(*id)));
         let helpless =
@@ -144,9 +155,9 @@ impl AttachedCluster {
         self.unknown.first().cloned().or(helpless)
     }
 
-    /// Returns the undo timer of the stores on this machine, or why they have none.
+    /// Returns this machine's undo timer, or why it has none.
     pub fn timer(&self) -> Result<Arc<LocalTimer>, String> {
-        self.timer.clone().unwrap_or_else(|| Err("no store runs on this machine".into()))
+        self.timer.clone().unwrap_or_else(|| Err("the cluster has not been found".into()))
     }
 
     /// Keeps all other keys out of what is taken from the stores' logs.
@@ -162,9 +173,14 @@ impl AttachedCluster {
         record: Arc<OwnRecord>,
     ) -> Result<Option<Arc<SshStores>>, UnderTestError> {
         let local_stores = self.stores.iter().filter(|(_, place)| place.process.is_some());
-        let addresses =
-            local_stores.map(|(id, place)| (format!("store-{id}"), place.address.clone()));
-        let local = self.timer().ok().map(|timer| (timer, addresses.collect()));
+        let mut addresses: BTreeMap<String, String> = local_stores
+            .map(|(id, place)| (format!("store-{id}"), place.address.clone()))
+            .collect();
+        // Only the lease of a host with a server is renewed.
+        if addresses.is_empty() {
+            addresses.insert("tester".into(), String::new());
+        }
+        let local = self.timer().ok().map(|timer| (timer, addresses));
         let hosts = TimedHosts { ssh: Arc::clone(&self.ssh), local };
         self.leases = Some(Leases::begin(Arc::new(hosts), Arc::clone(&record))?);
         self.record = Some(record);
@@ -237,6 +253,11 @@ impl Deployment for AttachedCluster {
 
     fn terminate(&mut self) {
         *self.ssh.is_closed.lock() = true;
+        // The timer must outlast every kill.
+        let left: Vec<StoreId> = self.killed.keys().copied().collect();
+        if let Err(failure) = self.start_stores(&left) {
+            text::note(format_args!("{failure}; run `jepsen-tikv heal` to retry"));
+        }
         self.leases = None;
         if let Some(record) = &self.record {
             let folder = record.directory().join("logs");
@@ -245,10 +266,6 @@ impl Deployment for AttachedCluster {
                     tracing::warn!(%error, "cannot save a store's log");
                 }
             }
-        }
-        let left: Vec<StoreId> = self.killed.keys().copied().collect();
-        if let Err(failure) = self.start_stores(&left) {
-            text::note(format_args!("{failure}; run `jepsen-tikv heal` to retry"));
         }
     }
 }

@@ -119,7 +119,7 @@ fn every_way_out_resumes_the_stores() {
             "heal" => {
                 let left =
                     crate::undo::state::of_directory(bed.directory.path()).expect("a record");
-                assert_eq!(left.record.hosts[0].undo().expect("undone").len(), 2);
+                assert_eq!(left.record.hosts[0].undo(None).expect("undone").len(), 2);
             }
             _ => {
                 if way == "undo" {
@@ -168,7 +168,7 @@ fn the_timer_here_resumes_a_local_store_only_while_the_tester_has_it_paused() {
         }
         // This is what the timer does when its lease expires.
         let left = crate::undo::state::of_directory(bed.directory.path()).expect("a record");
-        left.record.hosts[1].undo().expect("undone");
+        left.record.hosts[1].undo(None).expect("undone");
         assert_eq!(store.state(), if is_ours { Running } else { Paused });
     }
 }
@@ -182,7 +182,7 @@ fn a_pause_that_an_earlier_release_recorded_without_a_timer_is_healed() {
     store.identity().signal(nix::sys::signal::SIGSTOP).expect("paused");
     let stored = serde_json::json!({ "login": shell.login, "servers": {}, "paused": { "store-1": process } });
     let host: RecordedHost = serde_json::from_value(stored).expect("an entry");
-    assert_eq!(host.undo().expect("undone"), ["resumed store-1 on here"]);
+    assert_eq!(host.undo(None).expect("undone"), ["resumed store-1 on here"]);
     assert_eq!(store.identity().state(), Running);
 }
 

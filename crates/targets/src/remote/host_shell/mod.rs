@@ -81,6 +81,8 @@ pub struct Login {
 #[derive(Debug)]
 pub struct Shell {
     pub login: Login,
+    /// The directory in which the transport's command runs; `None` = the current one.
+    directory: Option<PathBuf>,
     /// The directory of ssh's control socket.
     sockets: Option<TempDir>,
     /// The ssh process that all calls share. It exits when its input ends, also if the tester dies.
@@ -141,7 +143,7 @@ impl Shell {
             .then(|| TempDir::with_prefix_in(login.socket_prefix(), SOCKETS))
             .transpose()
             .map_err(|error| format!("cannot create a directory in {SOCKETS}: {error}"))?;
-        Ok(Self { login, sockets, master: Mutex::default() })
+        Ok(Self { login, directory: None, sockets, master: Mutex::default() })
     }
 
     /// Calls a function that prints text.
@@ -238,7 +240,11 @@ impl Shell {
             Transport::Exec(exec) => exec.clone(),
             Transport::Local | Transport::Absent(_) => Vec::new(),
         };
-        shell::command(&prefix, remote)
+        let mut command = shell::command(&prefix, remote);
+        if let Some(directory) = &self.directory {
+            command.current_dir(directory);
+        }
+        command
     }
 
     /// Starts the shared connection unless it is up. Without it, a call connects by itself and

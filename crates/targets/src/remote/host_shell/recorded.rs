@@ -3,7 +3,7 @@
 use super::{Login, Shell, Transport, migrate::UntimedPauses, waiting::retried};
 use crate::process::user_commands;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, path::Path, time::Duration};
 
 /// The name of the tester's machine in messages and in the undo record.
 pub const THIS_MACHINE: &str = "this machine";
@@ -27,9 +27,12 @@ impl RecordedHost {
         Self { login, servers, paused: UntimedPauses::default() }
     }
 
-    /// Undoes the faults that are left, and returns them in words.
-    pub fn undo(&self) -> Result<Vec<String>, String> {
-        let undone = self.undo_through(&Shell::new(self.login.clone())?)?;
+    /// Undoes the faults that are left, and returns them in words. The command that reaches the
+    /// host runs in `directory`, or else in the current one.
+    pub fn undo(&self, directory: Option<&Path>) -> Result<Vec<String>, String> {
+        let mut shell = Shell::new(self.login.clone())?;
+        shell.directory = directory.map(Path::to_owned);
+        let undone = self.undo_through(&shell)?;
         self.login.remove_socket_directory();
         self.await_servers(&undone).map(|()| undone)
     }

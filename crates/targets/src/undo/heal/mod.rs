@@ -12,10 +12,7 @@ mod migrate;
 use crate::{
     UnderTestError,
     faults::{cgroups, small_disks},
-    process::{
-        ProcessIdentity, Whereabouts,
-        user_commands::{self, KilledStore},
-    },
+    process::{ProcessIdentity, Whereabouts, killed_store::KilledStore},
     remote::host_shell::{RecordedHost, THIS_MACHINE, in_parallel},
     undo::{
         changes::Undo,
@@ -33,8 +30,6 @@ use std::{
 
 /// The time in which a killed process must be gone.
 const GONE_WITHIN: Duration = Duration::from_secs(5);
-/// The time in which a store that was started again must serve.
-const SERVES_WITHIN: Duration = Duration::from_mins(2);
 /// The time in which PD must answer at all.
 const PD_ANSWERS_WITHIN: Duration = Duration::from_secs(2);
 /// The same if PD's hosts had faults until a moment ago.
@@ -183,6 +178,10 @@ impl Healed {
             Ok(Some(lock)) => lock,
             Ok(None) => {
                 self.in_use.push(in_use(&seen.record));
+                // It may stay suspended for long, and will find its stores up when it resumes.
+                if reach.includes(&seen.record) && is_suspended(&seen.record) {
+                    self.start_stores(seen, Whereabouts::Here);
+                }
                 return;
             }
             Err(failure) => return self.failed.push(failure.to_string()),
@@ -237,7 +236,7 @@ impl Healed {
         changed: &mut TesterRecord,
     ) {
         changed.hosts = self.undo_on_hosts(left);
-        changed.killed.retain(|killed| !self.start(killed, whereabouts, left));
+        changed.killed = self.start_stores(left, whereabouts);
         let mut reached = left.record.hosts.iter().filter(|host| !changed.hosts.contains(host));
         let had_faults = reached.any(|host| host.login.host != THIS_MACHINE);
         if let Some(undo) = &left.record.attached
@@ -251,7 +250,8 @@ impl Healed {
     fn undo_on_hosts(&mut self, left: &LeftRecord) -> Vec<RecordedHost> {
         let (hosts, place) = (&left.record.hosts, left.record.directory.display());
         let mut kept = Vec::new();
-        for (host, undone) in hosts.iter().zip(in_parallel(hosts, RecordedHost::undo)) {
+        let directory = left.record.commands_directory();
+        for (host, undone) in hosts.iter().zip(in_parallel(hosts, |host| host.undo(directory))) {
             match undone {
                 Ok(done) => self
                     .done
@@ -332,30 +332,37 @@ impl Healed {
         }
     }
 
-    /// Starts a store that a killed tester killed by the user's command. Returns true on success.
-    fn start(&mut self, killed: &KilledStore, whereabouts: Whereabouts, left: &LeftRecord) -> bool {
-        let (KilledStore { store, address, start }, place) =
-            (killed, left.record.directory.display());
+    /// Starts the stores that the user's command has killed. Returns those that are left.
+    fn start_stores(&mut self, left: &LeftRecord, whereabouts: Whereabouts) -> Vec<KilledStore> {
+        let stores = &left.record.killed;
+        let place = left.record.directory.display();
         if whereabouts == Whereabouts::OtherContainer {
-            self.doubtful.push(format!(
-                "store-{store} was not restarted, since the run of {place} was in another \
-                 container: its start command is in {}",
-                left.folder.join("record.json").display()
-            ));
-            return false;
+            self.doubtful.extend(stores.iter().map(|KilledStore { store, .. }| {
+                format!(
+                    "store-{store} was not restarted, since the run of {place} was in another \
+                     container: its start command is in {}",
+                    left.folder.join("record.json").display()
+                )
+            }));
+            return stores.clone();
         }
-        let started = user_commands::carry_out(start).and_then(|()| {
-            let serves = user_commands::await_serving(address, true, SERVES_WITHIN);
-            serves.then_some(()).ok_or_else(|| format!("nothing is serving at {address} yet"))
-        });
-        let runs = started.is_ok();
-        match started {
-            Ok(()) => self
-                .done
-                .push(format!("restarted store-{store}, left killed by the run of {place}")),
-            Err(why) => self.failed.push(format!("could not restart store-{store}: {why}")),
+        let directory = left.record.commands_directory();
+        let results = in_parallel(stores, |killed| killed.start(directory));
+        let mut kept = Vec::new();
+        for (killed, started) in stores.iter().zip(results) {
+            let store = killed.store;
+            match started {
+                Ok(true) => self
+                    .done
+                    .push(format!("restarted store-{store}, left killed by the run of {place}")),
+                Ok(false) => {}
+                Err(why) => {
+                    self.failed.push(format!("could not restart store-{store}: {why}"));
+                    kept.push(KilledStore { pending: None, ..killed.clone() });
+                }
+            }
         }
-        runs
+        kept
     }
 
     /// Undoes the changes of a killed tester to a cluster that somebody else started. Returns true
@@ -426,6 +433,13 @@ impl Healed {
         }
         any_left
     }
+}
+
+/// Returns true if a signal has stopped the record's tester, which is this user's on this machine.
+fn is_suspended(record: &TesterRecord) -> bool {
+    record.machine.whereabouts() == Whereabouts::Here
+        && record.uid == nix::unistd::geteuid().as_raw()
+        && record.tester.state() == ProcessState::Paused
 }
 
 /// The sentence about a record whose writer lives: a tester, or the supervisor of a cluster.

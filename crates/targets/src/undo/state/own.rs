@@ -9,7 +9,7 @@ use super::{
     record::{LOCK, Started, TesterRecord, remove},
 };
 use crate::{
-    UnderTestError, process::user_commands::KilledStore, remote::host_shell::RecordedHost,
+    UnderTestError, process::killed_store::KilledStore, remote::host_shell::RecordedHost,
     undo::changes::Undo,
 };
 use nemesis::StoreId;
@@ -125,9 +125,12 @@ impl OwnRecord {
         self.change(|record| record.attached = undo)
     }
 
-    /// Notes stores that are about to be killed by the user's command.
-    pub(crate) fn note_killing(&self, stores: Vec<KilledStore>) -> Result<(), UnderTestError> {
-        self.change(|record| record.killed.extend(stores))
+    /// Notes a store that the user's command has killed, or is about to.
+    pub(crate) fn note_killed(&self, killed: KilledStore) -> Result<(), UnderTestError> {
+        self.change(|record| {
+            record.killed.retain(|other| other.store != killed.store);
+            record.killed.push(killed);
+        })
     }
 
     /// Notes a killed store that runs again.

@@ -6,7 +6,7 @@
 use super::directory::{self, StateDirectory};
 use crate::{
     UnderTestError,
-    process::{Machine, ProcessIdentity, Whereabouts, user_commands::KilledStore},
+    process::{Machine, ProcessIdentity, Whereabouts, killed_store::KilledStore},
     remote::host_shell::RecordedHost,
     undo::changes::Undo,
 };
@@ -39,6 +39,10 @@ pub struct TesterRecord {
     pub tester: ProcessIdentity,
     /// The directory of the run or the cluster.
     pub directory: PathBuf,
+    /// The tester's working directory, on which the user's commands may depend. Earlier releases
+    /// did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    working_directory: Option<PathBuf>,
     /// True if the record stays as long as the directory, also without processes.
     pub keeps: bool,
     /// The tester's started processes that have not ended as far as it knows.
@@ -98,6 +102,8 @@ impl TesterRecord {
             machine: Machine::this(),
             tester: crate::process::own_program::identity().ok_or_else(no_proc)?,
             directory: fs::canonicalize(directory).map_err(UnderTestError::Io)?,
+            // JSON has no place for a path that is not UTF-8.
+            working_directory: std::env::current_dir().ok().filter(|path| path.to_str().is_some()),
             keeps,
             started: Vec::new(),
             attached: None,
@@ -112,6 +118,13 @@ impl TesterRecord {
     pub(crate) fn is_of(&self, directory: &Path) -> bool {
         self.directory == directory
             || fs::canonicalize(directory).is_ok_and(|whole| self.directory == whole)
+    }
+
+    /// The directory in which the record's commands run; `None` = the current one. If it has been
+    /// removed, relative paths must not find another program.
+    pub(crate) fn commands_directory(&self) -> Option<&Path> {
+        let directory = self.working_directory.as_deref()?;
+        Some(if directory.is_dir() { directory } else { Path::new("/") })
     }
 
     /// Returns true if nothing is left to end or to undo.

@@ -14,7 +14,7 @@ fail() {
 
 # main RUN LEASE_SECONDS FUNCTION ARGUMENT...
 main() {
-  run=$1 lease=$2 uid=$(id -u)
+  run=$1 lease=$2 uid=$(id -u) is_here= is_timer=
   shift 2
   # /run is in memory, so a hung disk cannot block the timer.
   if [ "$uid" = 0 ]; then dir=/run/jepsen-tikv-$run; else dir=/tmp/jepsen-tikv-$run; fi
@@ -48,6 +48,7 @@ write_lease() { echo "$now" >"$dir/lease.$$" && mv "$dir/lease.$$" "$dir/lease";
 renew() { is_leased $((lease - 3)) && write_lease; }
 
 timer() {
+  is_timer=1
   echo $$ >"$dir/timer"
   while is_leased "$lease"; do sleep 1; done
   within 600 undo_all >/dev/null
@@ -59,9 +60,20 @@ start_timer() {
   is_leased 0
   write_lease && printf '%s\n' "$library" 'main "$@"' >"$dir/timer.sh" || exit 1
   set -- /bin/sh "$dir/timer.sh" "$run" "$lease" timer
-  # A unit outlives the login even with KillUserProcesses=yes.
-  [ "$uid" = 0 ] && systemd-run --quiet -p DefaultDependencies=no "$@" 2>/dev/null && return
+  # A unit outlives the login even with KillUserProcesses=yes. A scope also keeps the environment
+  # that the user's commands need, and does not kill a store that they start.
+  if [ "$uid" = 0 ] && [ -z "$is_here" ]; then
+    systemd-run --quiet -p DefaultDependencies=no "$@" 2>/dev/null && return
+  elif [ "$uid" = 0 ] && systemd-run --quiet --scope true 2>/dev/null; then
+    set -- systemd-run --quiet --scope "$@"
+  fi
   (cd / && exec $(command -v setsid || command -v nohup) "$@") </dev/null >/dev/null 2>&1 &
+}
+
+# here FUNCTION ARGUMENT...: a call on the tester's own machine.
+here() {
+  is_here=1
+  "$@"
 }
 
 logind() { busctl get-property org.freedesktop.login1 /org/freedesktop/login1 org.freedesktop.login1.Manager "$1" 2>/dev/null; }
@@ -104,6 +116,16 @@ arm() {
   renew || fail "the host's timer is undoing all faults, because the connection was lost"
   printf '%s\n' "$@" >"$file.new" && mv "$file.new" "$file.fault" || exit 1
   [ -z "$AGENT_READY" ] || [ -e "$AGENT_READY" ] || fail "the agent is starting or stopping"
+}
+
+# arm_heal DIRECTORY TESTER RUN_DIRECTORY: it sorts last, so that paused stores resume first.
+arm_heal() { arm tester run_heal "$@"; }
+
+# Only the timer acts: any other caller is the tester, or `heal` itself.
+run_heal() {
+  [ -n "$is_timer" ] || return 0
+  cd "$1" || :
+  "$2" heal "$3"
 }
 
 # Runs the function in a fault's file.
