@@ -61,7 +61,6 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
     let (kept, run) = place.run_until(&format!("{test} --api-version 2 --keep-keys"), is_tested);
     let (_, counted) = cluster.place.run("count --tag test --api-version 2 --prefix jepsen-tikv/");
     let (uncounted, why_not) = cluster.place.run("count --tag test");
-    let (taken, there) = place.run(&format!("{test} --api-version 2"));
     let (again, deleted) =
         place.run_until(&format!("{test} --api-version 2 --prefix other/"), is_tested);
     let (_, left) = cluster.place.run("count --tag test --api-version 2 --prefix other/");
@@ -72,8 +71,6 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
     assert_eq!(kept, Some(0), "{run}");
     // All keys, and the one that is put after the faults.
     assert_eq!(counted.trim(), "51");
-    assert_eq!(taken, Some(USAGE), "{there}");
-    assert_snapshot!("prefix_taken", excerpt::without_numbers(&excerpt::error(&there)));
     assert_eq!(again, Some(0), "{deleted}");
     assert_eq!(left.trim(), "0");
 }

@@ -27,6 +27,7 @@ use std::{
     fs::{self, File},
     ops::Deref,
     os::unix::fs::PermissionsExt,
+    path::PathBuf,
     process::{Child, Command},
 };
 
@@ -73,6 +74,23 @@ impl Attached {
         end_by(Signal::SIGKILL, tester);
         await_no_process(self);
         assert!(self.paused() > 0, "the timer has not resumed it yet");
+    }
+
+    /// The files of the undo records.
+    fn records(&self) -> Vec<PathBuf> {
+        let folders = fs::read_dir(self.at("state/jepsen-tikv")).expect("there").flatten();
+        let files = folders.map(|folder| folder.path().join("record.json"));
+        files.filter(|file| file.exists()).collect()
+    }
+
+    /// Keeps the timer of a killed tester from running `heal`, as a reboot would.
+    fn disarm_heal(&self) {
+        let record = fs::read_to_string(&self.records()[0]).expect("a record");
+        let record: Value = serde_json::from_str(&record).expect("JSON");
+        let run = record["hosts"][0]["login"]["run"].as_str().expect("this machine");
+        let removed = ["/run", "/tmp", "/dev/shm"]
+            .map(|folder| fs::remove_file(format!("{folder}/jepsen-tikv-{run}/tester.fault")));
+        assert!(removed.iter().any(Result::is_ok), "the timer was not armed: {removed:?}");
     }
 
     fn max_replicas(&self) -> u64 {
@@ -180,6 +198,7 @@ fn heal_restores_max_replicas_that_a_fault_raised() {
     let faults = HURT.replace("pause-one", "replicas,pause-one");
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {faults}"));
     place.kill_when_paused(&mut tester);
+    place.disarm_heal();
     assert_eq!(place.max_replicas(), 3);
     let (code, said) = place.run("heal");
     assert_eq!((code, place.max_replicas()), (Some(0), 1), "{said}");
@@ -193,6 +212,7 @@ fn only_a_run_on_the_same_cluster_heals_it_and_an_operators_setting_stays() {
     let faults = HURT.replace("pause-one", "replicas,pause-one");
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 600 {faults}"));
     place.kill_when_paused(&mut tester);
+    place.disarm_heal();
     let small = "--nemesis none --keys 5 --rate 20 --time 1";
     let (_, said) = place.run(&format!("test --stores 1 --replicas 1 {small}"));
     assert!(said.contains("left changes on an attached cluster"), "{said}");
@@ -239,23 +259,52 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
     assert!(said.contains("--kill-command 'env <hidden-") && !said.contains(BINARY), "{said}");
 }
 
+/// Kills a tester once `./ctl` has killed stores. That script notes each start in the file `starts`.
+fn kill_after_kills(place: &Attached, nemesis: &str) {
+    let [kill, start] = commands(place).map(|command| command.replace("{store}", "$2"));
+    let script = format!("[ $1 = start ] || exec {kill}\necho $2 >>starts\nexec {start}\n");
+    fs::write(place.at("ctl"), script).expect("written");
+    let mut test = place.tester(&format!(
+        "test ATTACH --allow-faults --time 120 {}",
+        HURT.replace("pause-one", nemesis)
+    ));
+    test.args(["--kill-command", "sh ./ctl kill {store}"]);
+    test.args(["--start-command", "sh ./ctl start {store}"]);
+    let mut tester = place.spawn(&mut test);
+    place.await_output(&mut tester, "killed store");
+    end_by(Signal::SIGKILL, &mut tester);
+}
+
 #[test]
 #[ignore = "long: runs real clusters"]
 fn heal_starts_what_a_killed_tester_killed_by_the_users_command() {
     let place = Attached::new();
-    let arguments = "test ATTACH --allow-faults --nemesis kill-one --time 120 --keys 20 --rate 30 --concurrency 4 \
-                 --pause-ms-min 60000 --pause-ms-max 90000 --nemesis-interval 1";
-    let mut tester = place.spawn(&mut killing(&place, arguments));
-    place.await_output(&mut tester, "killed store-");
-    end_by(Signal::SIGKILL, &mut tester);
+    kill_after_kills(&place, "kill-one");
     let runs = || place.cluster.place.servers().len();
     let before = runs();
-    let (code, said) = place.run("heal");
+    let elsewhere = tempfile::tempdir().expect("a directory");
+    let (code, said) = outcome(place.command("heal").current_dir(elsewhere.path()));
     assert_eq!(code, Some(0), "{said}");
     let started = excerpt::message(&said, "restarted store-");
     assert_snapshot!("store_started_by_heal", excerpt::without_numbers(&started));
     assert_eq!(runs(), before + 1, "{said}");
     assert_eq!(place.run("heal"), (Some(0), "nothing to heal\n".into()));
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn the_timer_starts_killed_stores_unless_they_are_up() {
+    let place = Attached::new();
+    let servers = place.cluster.place.servers().len();
+    kill_after_kills(&place, "kill-all");
+    place.cluster.place.expect(&format!("cluster start store-2 {}", place.cluster.flags()), 0);
+    place.await_that("the timer", || place.records().is_empty());
+    assert_eq!(place.cluster.place.servers().len(), servers);
+    let starts = fs::read_to_string(place.at("starts")).expect("the command has run");
+    let mut started: Vec<&str> = starts.lines().collect();
+    started.sort_unstable();
+    assert_eq!(started, ["1", "3"]);
+    assert_eq!(place.keys(), "0");
 }
 
 #[test]
@@ -474,9 +523,7 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
     let mut tester = place.start(&format!("test ATTACH --allow-faults --time 120 {HURT}"));
     place.kill_when_paused(&mut tester);
     // The record is changed as if another cluster had taken the address since.
-    let records = fs::read_dir(place.at("state/jepsen-tikv")).expect("there").flatten();
-    let record =
-        records.map(|it| it.path().join("record.json")).find(|it| it.exists()).expect("one");
+    let record = place.records().pop().expect("one");
     let text = fs::read_to_string(&record).expect("there");
     let mut said: Value = serde_json::from_str(&text).expect("JSON");
     said["attached"]["cluster-id"] = 1.into();
@@ -491,6 +538,28 @@ fn another_cluster_at_the_same_address_is_left_as_it_is() {
     assert_eq!((place.keys(), place.max_replicas()), (before, 2));
     assert!(record.exists(), "it is known until somebody decides");
     place.http("POST", "/pd/api/v1/config", r#"{"max-replicas":3}"#);
+}
+
+/// Earlier releases recorded the whole prefix, which an edited plan could leave empty.
+#[test]
+#[ignore = "long: runs real clusters"]
+fn an_earlier_releases_record_deletes_no_keys_of_others() {
+    let place = Attached::new();
+    for prefix in ["", "jepsen-tikv/"] {
+        let mut tester = place.start(&format!("test ATTACH --allow-faults --time 120 {HURT}"));
+        place.kill_when_paused(&mut tester);
+        let file = place.records().pop().expect("one");
+        let text = fs::read_to_string(&file).expect("there");
+        let mut record: Value = serde_json::from_str(&text).expect("JSON");
+        // The killed run's part now stands for that of another run.
+        let part = std::mem::replace(&mut record["attached"]["prefix"], prefix.into());
+        record.as_object_mut().expect("fields").remove("working-directory");
+        fs::write(&file, record.to_string()).expect("written");
+        place.expect("heal", 0);
+        let part = part.as_str().expect("a prefix");
+        let count = place.expect(&format!("count --pd {} --prefix {part}", place.cluster.pd), 0);
+        assert_eq!((count.trim(), place.records().len()), ("20", 0), "{prefix:?}");
+    }
 }
 
 /// The processes that a playground's tiup started do not end with it.

@@ -141,10 +141,12 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
 
     let kept = valid("--nemesis none --keep-keys");
     assert_snapshot!("keys_announced", excerpt::message(&kept, "will write"));
+    place.expect(&format!("load --pd {} -p recordcount=1 --table jepsen-tikv/x", cluster.pd), 0);
     assert_snapshot!("prefix_taken", excerpt::without_numbers(&rejection("--nemesis none")));
 
     let hurt = valid("--prefix other/ --allow-faults --nemesis pause-one");
-    assert_snapshot!("keys_deleted", excerpt::message(&hurt, "under \"other/\""));
+    let deleted = excerpt::message(&hurt, "under \"other/");
+    assert_snapshot!("keys_deleted", excerpt::without_numbers(&deleted));
     // The cluster was started by somebody else, and the run does not stop it.
     for (phase, is_said) in [
         ("attaching to the cluster", true),
@@ -156,8 +158,7 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     }
     // The cluster's own timers set the lengths of faults.
     assert!(hurt.contains("elections after 1–2 s"), "{hurt}");
-    // The keys are deleted, so the same prefix is free again.
-    valid("--prefix other/ --nemesis none");
+    assert_eq!(place.expect(&format!("count --pd {} --prefix other/", cluster.pd), 0).trim(), "0");
 }
 
 /// An sshd of the test's own on a free port, with keys of its own.

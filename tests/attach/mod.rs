@@ -4,6 +4,7 @@
 mod bystander;
 mod consent;
 mod gate;
+mod ownership;
 mod privacy;
 mod risks;
 mod servers;
@@ -97,7 +98,7 @@ fn unused_cluster(servers: &Servers) {
         ("--workload bank", 0),
         ("--workload register", 0),
         ("--workload bank --keep-keys", 0),
-        ("--workload bank", 64),
+        ("--workload bank", 0),
         ("--workload register", 64),
         ("--workload register --allow-mixed-apis", 0),
     ] {

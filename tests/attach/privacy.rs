@@ -29,7 +29,11 @@ const SCRIPT: &str = r#"role=$1
 echo "$2" >> "${0%/*}/$role.arguments"
 echo "called with $*" >&2
 case $role in
-client) cat "${0%/*}/foreign.log" >> "${0%/*}/store.log"; exec TESTER internal-client ;;
+client)
+  cat "${0%/*}/foreign.log" >> "${0%/*}/store.log"
+  echo 'stale epoch for {Region[107] KeyRange[customerTr0ub4dr]:[orders-1Tr0ub4dr]}' >&2
+  [ -e "${0%/*}/faulty-scans" ] || exec TESTER internal-client
+  sed -u '/"reverse":false/s/"end":"[^"]*"/"end":null/' | TESTER internal-client ;;
 ssh) while [ "$1" != -- ]; do shift || exit 1; done; shift 2; exec "$@" ;;
 *) exit 1 ;;
 esac
@@ -183,10 +187,13 @@ fn edit(file: &Path, change: impl Fn(String) -> String) {
 fn make_old(site: &Site, run: &Path) {
     let client = site.command("client");
     let hidden = plan::config::UserCommand::from(&client).to_string();
+    let attached = fs::read_to_string(run.join("attached.json")).expect("a description");
+    let attached: Value = serde_json::from_str(&attached).expect("JSON");
+    let part = attached["prefix"].as_str().and_then(|part| part.strip_suffix('/')).expect("a part");
     let with_password = format!("http://admin:{MARKER}@{}", site.servers.pd);
     let as_released = |text: String| {
         let text = text.replace(&hidden, &client).replace(&site.servers.pd, &with_password);
-        text.replace("\"jepsen-tikv0\"", &format!("\"{}\"", FOREIGN_KEYS[1]))
+        text.replace(&format!("\"{part}0\""), &format!("\"{}\"", FOREIGN_KEYS[1]))
     };
     for name in ["plan.json", "history.jsonl", "verdict.json", "cluster-samples.jsonl"] {
         edit(&run.join(name), as_released);
@@ -243,6 +250,17 @@ fn a_run_and_the_export_of_an_old_one_have_nothing_private() {
     site.assert_serves_clean("runs", &paths);
     assert!(files(&run) == before, "the old run was changed");
     assert_eq!(site.run("check runs/latest --json", &[]).0, Some(1));
+}
+
+#[test]
+fn a_scan_that_passes_its_end_fails_the_run_and_reveals_nothing() {
+    let site = Site::new();
+    fs::write(site.private.at("faulty-scans"), "").expect("written");
+    let test = "test --target attach --pd ADDRESS --nemesis none --workload register --keys 3 \
+                --operations put=1,scan=4 --concurrency 2 --rate 40 --seed 1 --time 60 --fail-fast";
+    let (code, output) = site.run(test, &["client"]);
+    assert!(code == Some(1) && output.contains("~foreign-00000"), "{output}");
+    assert_files_clean(site.place.path());
 }
 
 #[test]

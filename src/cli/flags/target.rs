@@ -220,17 +220,7 @@ impl TargetArgs {
     pub fn prefix(&self) -> Result<String, Failure> {
         let default = if self.target == TargetName::Attach { ATTACHED_PREFIX } else { "" };
         let prefix = self.prefix.clone().unwrap_or_else(|| default.to_owned());
-        if prefix.is_empty() && self.target == TargetName::Attach {
-            return Err(Failure::usage(
-                "--prefix is empty: an attached cluster may be shared, so the test's keys need a \
-                 prefix",
-            ));
-        }
-        if !prefix.bytes().all(|byte| byte.is_ascii_graphic()) {
-            return Err(Failure::usage(format!(
-                "--prefix {prefix:?} is not valid: use only ASCII letters, digits and punctuation"
-            )));
-        }
+        plan::config::check_prefix(&prefix, self.target == TargetName::Attach)?;
         Ok(prefix)
     }
 

@@ -37,7 +37,6 @@ use std::{
     time::Duration,
 };
 use text::progress::Progress;
-use workload::Workload;
 
 /// A run to carry out.
 #[derive(Debug, Serialize, Deserialize)]
@@ -251,7 +250,6 @@ async fn one(
         Some(cluster) => cluster,
         None => Held::start(&run, clusters).await?,
     };
-    cluster.target.set_range(Workload::of_plan(&plan).range());
     let recorded = run.run(RunTarget::Running(&cluster.target)).await;
     progress.finish();
     let troubles = match recorded {

@@ -41,7 +41,6 @@ use targets::{
     undo::heal,
 };
 use text::progress::Progress;
-use workload::Workload;
 
 /// The prefix of all parts' keys, unless the user names one.
 const PREFIX: &str = "parts/";
@@ -131,10 +130,9 @@ impl Parts<'_> {
     async fn run(&self) -> Result<Tally, CampaignError> {
         let interrupt = Interrupt::listen().map_err(CampaignError::System)?;
         self.progress.phase(self.plan.config.target.beginning(), None);
-        let range = Workload::prefix_range_of_regions(&self.plan.config);
         let started = self.plan.started();
         let target = tokio::select! {
-            target = UnderTest::start(&started, self.run, range) => Arc::new(target?),
+            target = UnderTest::start(&started, self.run) => Arc::new(target?),
             () = interrupt.at_least(Urgency::Early) => return Err(run::RunError::Interrupted.into()),
         };
         let all = async {
@@ -208,8 +206,6 @@ impl Parts<'_> {
         let run = RunDirectory::at(self.run.path().join("parts").join(format!("{number:06}")));
         std::fs::create_dir_all(run.path()).map_err(CampaignError::Io)?;
         write_whole(&run.plan(), &plan.to_json()?)?;
-        // Faults must hit the regions of this part, not those that earlier ones left.
-        target.set_range(Workload::of_plan(plan).range());
         let began = Instant::now();
         let part = Run {
             plan,
@@ -268,6 +264,8 @@ impl Parts<'_> {
 /// Deletes the keys of a run that is over. A failure is only reported, since no other run uses
 /// these keys.
 pub(crate) async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progress) {
+    let mut config = config.clone();
+    target.confine(&mut config);
     let workload = &config.workload;
     // Our own clusters run no GC, so transactional deletes would only add versions.
     if workload.name.is_transactional() && config.target.is_ours() {

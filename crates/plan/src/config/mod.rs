@@ -38,7 +38,7 @@ pub use private_words::{
 pub use settings::{ServerSetting, Servers, SettingError};
 pub use target::{
     ATTACHED_PREFIX, AttachConfig, BinariesConfig, Found, PlaygroundConfig, SecurityConfig,
-    TargetConfig,
+    TargetConfig, check_prefix,
 };
 pub use text::shell::shell_word;
 pub use transactions::{TransactionConfig, TransactionFeature, TransactionMode};
@@ -486,7 +486,6 @@ impl Config {
         self.check_bounds()?;
         self.cluster.check()?;
         self.target.check()?;
-        self.target.check_settings(self.cluster.stores)?;
         if !self.cluster.defects.is_empty() && !self.target.capabilities().defects {
             return Err(PlanError::Config(format!(
                 "--defect applies only to the embedded cluster, not to --target {}: omit it",

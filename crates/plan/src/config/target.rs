@@ -4,9 +4,7 @@
 //! [`TargetConfig::fault_capabilities`], against which a plan is checked before anything starts.
 
 use super::stress::Stress;
-use super::{
-    Access, OwnFailpoint, ServerSetting, Servers, UserCommand, failpoints::FAILPOINTS_MAX,
-};
+use super::{Access, OwnFailpoint, ServerSetting, UserCommand, failpoints::FAILPOINTS_MAX};
 use crate::PlanError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -47,8 +45,8 @@ pub struct BinariesConfig {
     /// default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region_split_size: Option<String>,
-    /// Settings merged over the tester's own: `KEY=VALUE` for all stores, `N:KEY=VALUE` for the
-    /// N-th store, `pd:KEY=VALUE` for PD.
+    /// Settings merged over the tester's own: `KEY=VALUE` for all stores, `N:KEY=VALUE` for
+    /// store-N, `pd:KEY=VALUE` for PD.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub settings: Vec<ServerSetting>,
@@ -378,20 +376,26 @@ impl TargetConfig {
         access(self).into_iter().zip(access(other)).all(|(has, is_needed)| has || !is_needed)
     }
 
-    /// Rejects a setting for a store that the cluster does not have.
-    pub(super) fn check_settings(&self, stores: u32) -> Result<(), PlanError> {
-        let is_absent = |setting: &&ServerSetting| matches!(setting.servers(), Servers::Store(number) if !(1..=stores).contains(&number));
-        self.settings().iter().find(is_absent).map_or(Ok(()), |setting| {
-            Err(PlanError::Config(format!(
-                "--set {setting} refers to an unknown store: use a number from 1 to {stores}, or raise --stores"
-            )))
-        })
-    }
-
     /// Rejects a version that tiup would read as more than a version.
     pub fn check_version(version: &str) -> Result<(), PlanError> {
         check_plain("--version", version, "v8.5.7")
     }
+}
+
+/// Rejects a prefix under which a run cannot keep its keys on a cluster.
+pub fn check_prefix(prefix: &str, is_shared: bool) -> Result<(), PlanError> {
+    if prefix.is_empty() && is_shared {
+        return Err(PlanError::Config(format!(
+            "an attached cluster may be shared, so the test's keys need a prefix: set --prefix, \
+             or config.workload.prefix in a plan, e.g. to {ATTACHED_PREFIX}"
+        )));
+    }
+    if !prefix.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return Err(PlanError::Config(format!(
+            "--prefix {prefix:?} is not valid: use only ASCII letters, digits and punctuation"
+        )));
+    }
+    Ok(())
 }
 
 fn check_plain(flag: &str, value: &str, example: &str) -> Result<(), PlanError> {

@@ -7,8 +7,10 @@ use crate::{
 pub use proto::read_paths::ReadPath;
 use transactions::{Feature, Support};
 
-/// The default of `--prefix` for read paths on an attached cluster.
-pub const ATTACHED_TABLE: &str = "t-jepsen-";
+/// The default of `--prefix` for read paths on an attached cluster. A run completes the table's id.
+pub const ATTACHED_TABLE: &str = "t-jep";
+/// The length of the beginning that a table's keys share: `t` and the table's id.
+pub const TABLE_BYTES: usize = 9;
 
 /// Without a capacity, a small block cache disables the engine. The interval is its minimum.
 const OF_MEMORY_ENGINE: [&str; 3] = [
@@ -90,7 +92,7 @@ impl Plan {
     pub fn row_prefix(&self) -> Option<String> {
         let prefix = &self.config.workload.prefix;
         let table = if begins_table(prefix) || !self.config.target.is_ours() {
-            format!("{prefix:0<9}")
+            format!("{prefix:0<TABLE_BYTES$}")
         } else {
             // Runs that share a cluster differ in the end of their prefix.
             format!("t{:0>8}", prefix.get(prefix.len().saturating_sub(8)..).unwrap_or_default())
@@ -107,7 +109,7 @@ impl Plan {
 }
 
 fn begins_table(prefix: &str) -> bool {
-    prefix.starts_with('t') && prefix.len() <= 9 && prefix.is_ascii()
+    prefix.starts_with('t') && prefix.len() <= TABLE_BYTES && prefix.is_ascii()
 }
 
 #[cfg(test)]

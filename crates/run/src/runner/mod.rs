@@ -85,11 +85,16 @@ impl<'a> Run<'a> {
                 RunTarget::Running(target) => Arc::clone(target),
             };
             let steps = async {
-                let plan = self.fit(&target).await?;
+                let workload = self.workload(&target);
+                target.set_range(workload.range());
+                let mut plan = self.fit(&target).await?;
+                let plan_hash = plan::hash(&plan.to_json()?);
+                // The stored plan keeps the user's prefix, so that a replay claims its own part.
+                target.confine(&mut plan.config);
                 let stage = Stage {
                     plan: &plan,
-                    plan_hash: &plan::hash(&plan.to_json()?),
-                    workload: self.workload(),
+                    plan_hash: &plan_hash,
+                    workload,
                     cluster: Arc::clone(&target),
                     requests: Arc::default(),
                 };
@@ -116,9 +121,8 @@ impl<'a> Run<'a> {
             protect_cluster_of(self.plan);
             self.progress.phase(self.plan.config.target.beginning(), None);
             let config = self.plan.started();
-            let range = Workload::of_plan(self.plan).range();
             let mut target = tokio::select! {
-                target = UnderTest::start(&config, home, range) => target?,
+                target = UnderTest::start(&config, home) => target?,
                 () = self.interrupt.at_least(Urgency::Early) => return Err(RunError::Interrupted),
             };
             if !self.plan.is_destructive() {
@@ -175,8 +179,10 @@ impl<'a> Run<'a> {
         Ok(survey)
     }
 
-    fn workload(self) -> Workload {
-        let workload = Workload::of_plan(self.plan);
+    fn workload(self, target: &UnderTest) -> Workload {
+        let mut plan = self.plan.clone();
+        target.confine(&mut plan.config);
+        let workload = Workload::of_plan(&plan);
         if self.purpose == Purpose::Part { workload } else { workload.on(&self.plan.config.target) }
     }
 

@@ -18,7 +18,7 @@ use client::{PdHttp, pd_http::ServerBuild};
 use nemesis::{Capability, Pool, Server, gate::Outage};
 use plan::{
     Plan,
-    config::{AttachConfig, Config, Found, TargetConfig},
+    config::{AttachConfig, Config, Found, TargetConfig, check_prefix},
 };
 use std::{path::Path, time::Duration};
 use workload::Workload;
@@ -54,6 +54,7 @@ pub fn survey(mut config: Config) -> Result<(Config, Survey), UnderTestError> {
         refuse_without_groups(&config, None)?;
         return Ok((config, Survey::default()));
     };
+    check_prefix(&config.workload.prefix, true)?;
     // A killed tester may have left stores paused, and then nobody answers.
     crate::undo::heal::on_cluster_of(&config.target)?;
     let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
@@ -170,13 +171,13 @@ pub fn refuse_place(config: &Config, runs_dir: &Path) -> Result<(), UnderTestErr
     refuse_without_groups(config, absolute.ancestors().find(|it| it.is_dir()))
 }
 
-/// Refuses a prefix with existing keys, which are not ours to overwrite, delete or quote.
+/// Rejects a prefix that an application uses, whose scans would return our keys.
 async fn refuse_taken_prefix(
     config: &Config,
     cluster: &SharedCluster,
 ) -> Result<(), UnderTestError> {
     let prefix = &config.workload.prefix;
-    if cluster.first_key(key_mode(config.workload.name), prefix).await?.is_none() {
+    if !cluster.has_unclaimed_keys(key_mode(config.workload.name), prefix).await? {
         return Ok(());
     }
     Err(UnderTestError::Unsuited(format!(

@@ -105,7 +105,7 @@ impl SharedCluster {
         if retry(|| self.raw.gc_safe_point()).await? > 0 {
             return Ok(Some("it has a GC safe point".into()));
         }
-        // `monitor` and `fuzz` append a part of their own to the user's prefix.
+        // A search may have appended to the user's prefix.
         let own = [
             ATTACHED_PREFIX,
             plan::workload::read_paths::ATTACHED_TABLE,

@@ -1,12 +1,14 @@
 //! Using a cluster that other applications use too, without harming them.
 //!
-//! `api_use` decides which API is safe to write through, `keys` finds and deletes our keys,
-//! `boundaries` merges our splits back, `health` checks our regions only, and `pd_state` finds what
-//! else has changed. The number of requests does not depend on the size of the cluster.
+//! `api_use` decides which API is safe to write through, `claim` gives a run its part of the prefix,
+//! `keys` finds and deletes our keys, `boundaries` merges our splits back, `health` checks our
+//! regions only, and `pd_state` finds what else has changed. The number of requests does not depend
+//! on the size of the cluster.
 
 pub(crate) mod api_mismatch;
 mod api_use;
 pub(crate) mod boundaries;
+pub(crate) mod claim;
 pub(crate) mod health;
 mod keys;
 #[cfg(test)]

@@ -38,15 +38,14 @@ use crate::{
         machines::Machines,
         parts::{Parts, Remote},
         playground::Playground,
-        running::RunningCluster,
     },
     observe::{
         ProcessSeen, Processes, health,
         observed_cluster::{Bounds, NEW_CLUSTER_REGIONS, ObservedCluster},
     },
     redaction::OwnKeys,
-    shared::{self, SharedCluster, key_mode, pd_state::PdState},
-    undo::{changes::Undo, state::OwnRecord},
+    shared,
+    undo::state::OwnRecord,
 };
 use client::{
     Abandoning, Security, StartProgram,
@@ -59,7 +58,7 @@ use histories::Key;
 use nemesis::{Capabilities, Capability, NetworkPlace, ProcessState, StoreId};
 use own_processes::OwnProcesses;
 use parking_lot::Mutex;
-use plan::config::{AttachConfig, ClusterShape, Config, Lie, TargetConfig};
+use plan::config::{ClusterShape, Config, Lie, TargetConfig};
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeMap,
@@ -69,6 +68,7 @@ use std::{
     time::Duration,
 };
 use tokio::task::{JoinError, spawn_blocking};
+use workload::Workload;
 
 /// The deadline of an answer of PD.
 const PD_PATIENCE: Duration = Duration::from_secs(5);
@@ -137,14 +137,15 @@ struct Ended {
 
 impl UnderTest {
     /// Starts the target of a configuration, or finds it. Its processes serve when this returns;
-    /// [`ObservedCluster::await_healthy`] waits for the rest. `range` holds the workload's keys.
+    /// [`ObservedCluster::await_healthy`] waits for the rest. The caller must pass every
+    /// configuration through [`Self::confine`] before it derives keys from it.
     pub fn start<'a>(
         config: &'a Config,
         run: &'a RunDirectory,
-        range: (Key, Key),
     ) -> BoxFuture<'a, Result<Self, UnderTestError>> {
         async move {
             let (shape, run_path) = (config.cluster.clone(), run.path().to_owned());
+            let range = Workload::prefix_range_of_regions(config);
             crate::process::programs::hold(config)?;
             crate::process::programs::require_client(config)?;
             refuse_without_disks(config)?;
@@ -171,55 +172,10 @@ impl UnderTest {
                 let cluster = Playground::start(playground, &shape, &run_path, own).await?;
                 Self::around(&config.target, record, range, Box::new(|| Ok(Parts::of(cluster)))).await
             }
-            TargetConfig::Attach(attach) => {
-                Self::attach(attach, config, run, range).await
-            }
+            TargetConfig::Attach(attach) => Self::attach(attach, config, run).await,
         }
         }
         .boxed()
-    }
-
-    /// Finds a running cluster, and notes the changes to undo on it.
-    async fn attach(
-        attach: &AttachConfig,
-        config: &Config,
-        run: &RunDirectory,
-        range: (Key, Key),
-    ) -> Result<Self, UnderTestError> {
-        let target = config.target.clone();
-        spawn_blocking(move || crate::undo::heal::on_cluster_of(&target)).await??;
-        let security = super::security(&config.target)?;
-        let cluster = RunningCluster::find(attach, security.as_ref()).await?;
-        let endpoints = cluster.pd_endpoints();
-        let mode = key_mode(config.workload.name);
-        // Campaigns run plans that no survey has seen, and every run passes here.
-        if !attach.allow_mixed_apis {
-            let api_version = config.cluster.api_version;
-            let shared = SharedCluster::new(&endpoints, security.as_ref(), api_version)?;
-            shared.reject_mixed_apis(mode, &config.workload.prefix).await?;
-        }
-        // Stale reads must not see the values that an earlier run has just deleted.
-        let staleness_ms = config.workload.transactions.read_staleness_ms;
-        tokio::time::sleep(Duration::from_millis(staleness_ms.into())).await;
-        let record = OwnRecord::of_run(run.path())?;
-        let own = Arc::clone(&record);
-        let keys = OwnKeys::of(config);
-        let join = Box::new(move || cluster.join(own, &keys));
-        let mut found = Self::around(&config.target, record, range, join).await?;
-        found.pd = PdHttp::of_members(&found.pd_endpoints, PD_PATIENCE, security.as_ref())?;
-        found.security = security;
-        let pd = (&found.pd, found.pd_endpoints.as_slice());
-        let keys = (&*config.workload.prefix, config.cluster.api_version);
-        let undo = Undo::begin(attach, pd, keys).await?;
-        let (undo, before) = (Mutex::new(undo), PdState::read(&found.pd).await);
-        found.attachment = Some(attachment::Attachment {
-            run: run.clone(),
-            undo,
-            before,
-            keys: OwnKeys::of(config),
-        });
-        found.will_write(mode).await?;
-        Ok(found)
     }
 
     /// Sets the keys at which the nemesis may split: ordered, and as regions have them.

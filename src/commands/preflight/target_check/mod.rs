@@ -38,10 +38,10 @@ use run::{
 use run_directory::RunDirectory;
 use std::{error::Error, time::Duration};
 use targets::{
-    observe::observed_cluster::ObservedCluster, shared::KeyMode, under_test::UnderTest, undo::heal,
+    observe::observed_cluster::ObservedCluster, redaction::OwnKeys, shared::KeyMode,
+    under_test::UnderTest, undo::heal,
 };
 use tokio::time::Instant;
-use workload::Workload;
 
 /// The time that the cluster may take until it is whole.
 const WHOLE_WITHIN: Duration = Duration::from_mins(5);
@@ -62,14 +62,18 @@ const NAME_WIDTH: usize = 32;
 type Tried<T = CheckResult> = Result<T, Box<dyn Error>>;
 
 /// The results so far.
-#[derive(Default)]
 struct Table {
     rows: Vec<Check>,
+    /// The only keys that a failure may quote, if the cluster has others.
+    keys: Option<OwnKeys>,
 }
 
 impl Table {
     fn add(&mut self, what: impl Into<String>, tried: Tried) {
-        let result = tried.unwrap_or_else(|why| Bad(why.to_string()));
+        let mut result = tried.unwrap_or_else(|why| Bad(why.to_string()));
+        if let (Bad(why), Some(keys)) = (&mut result, &self.keys) {
+            *why = keys.redact_error(why);
+        }
         let row = Check { what: what.into(), result };
         row.print(NAME_WIDTH, ["works", "not supported", "FAILED"]);
         self.rows.push(row);
@@ -86,7 +90,7 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     args.shape.refuse_another_shape(&config)?;
     let plan = Plan::draw(config)?;
     let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none(), &survey)?;
-    let config = plan.config;
+    let mut config = plan.config;
     if config.target.capabilities().shared {
         run::interrupt::heal_at_ctrl_z();
     }
@@ -94,13 +98,14 @@ pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
     let runtime = tokio::runtime::Runtime::new().map_err(Failure::software)?;
     let table = runtime.block_on(async {
         let interrupt = Interrupt::listen().map_err(Failure::software)?;
-        let range = Workload::prefix_range_of_regions(&config);
-        let mut target = UnderTest::start(&config, &run, range).await?;
+        let mut target = UnderTest::start(&config, &run).await?;
+        target.confine(&mut config);
         if skipped.raw.is_none() && skipped.transactions.is_none() {
             target.will_write(KeyMode::Transactional).await?;
         }
         target.gate().agree(limits);
-        let mut table = Table::default();
+        let keys = config.target.capabilities().shared.then(|| OwnKeys::of(&config));
+        let mut table = Table { rows: Vec::new(), keys };
         let checked = tokio::select! {
             checked = check(&config, (&skipped, can_kill), &target, &mut table) => checked,
             () = interrupt.at_least(Urgency::Early) => {

@@ -84,7 +84,7 @@ struct Monitor {
     folder: MonitorFolder,
     measured: Measured,
     progress: Progress,
-    /// The configuration of a part, but for its seed and its keys.
+    /// The configuration of a part, but for its seed.
     config: Config,
     /// The exit code for the parts since this monitor started.
     exit: Exit,
@@ -129,9 +129,6 @@ impl Monitor {
         let state = &self.folder.state;
         let mut config = self.config.clone();
         config.seed = state.seed.wrapping_add(state.parts);
-        // Other monitors of the same cluster must not write these keys.
-        config.workload.prefix =
-            format!("{}{:08x}-{}/", config.workload.prefix, state.seed, state.parts);
         let mut plan = Plan::draw(surveyed(config)?)?;
         plan.execution.fail_fast = true;
         write_whole(&files.plan(), &plan.to_json()?)?;

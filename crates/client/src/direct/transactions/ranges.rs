@@ -55,6 +55,8 @@ impl DirectTransactions {
                 })?;
                 keys.push(key.strip_prefix(&*self.keyspace()).unwrap_or(&key).to_vec());
             }
+            // A faulty store may return its neighbours' keys, and the caller may delete these.
+            keys.retain(|key| (start..end).contains(&key.as_slice()));
             Ok(keys)
         }
         .boxed()

@@ -44,6 +44,7 @@ pub struct Undo {
     /// The values of ours that `max-replicas` may have: two while a change is under way.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     own_replicas: Vec<u64>,
+    /// The run's part of the prefix.
     prefix: String,
     #[serde(default, skip_serializing_if = "ApiVersion::is_default")]
     api_version: ApiVersion,
@@ -74,8 +75,15 @@ impl Undo {
         (pd, pd_endpoints): (&PdHttp, &[String]),
         (prefix, api_version): (&str, ApiVersion),
     ) -> Result<Self, UnderTestError> {
+        // `heal` may run in another directory.
+        let mut attach = attach.clone();
+        if let Some(files) = &mut attach.security {
+            for file in [&mut files.ca, &mut files.cert, &mut files.key] {
+                *file = std::path::absolute(&*file).map_err(UnderTestError::Io)?;
+            }
+        }
         Ok(Self {
-            attach: attach.clone(),
+            attach,
             pd_endpoints: pd_endpoints.to_vec(),
             cluster_id: pd.cluster_id().await?,
             max_replicas: Some(pd.max_replicas().await?),
@@ -169,10 +177,16 @@ impl Undo {
         if let Some(wanted) = self.max_replicas.filter(|_| !self.leaves_replicas) {
             done.extend(self.restore_max_replicas(wanted, &members, security.as_ref()).await?);
         }
+        // Earlier releases ran plans without a prefix, whose keys cannot be told from others.
+        if self.prefix.is_empty() {
+            done.push("kept the keys of a run without a prefix".into());
+            return Ok(done);
+        }
         // A boundary does more harm than a key, so it goes even if the keys cannot be deleted.
         let deleted = self.delete_keys(&members, security.as_ref()).await;
         let merged = self.merge_regions(&members, security.as_ref()).await?;
-        done.extend(deleted?.into_iter().chain(merged));
+        done.push(deleted?);
+        done.extend(merged);
         Ok(done)
     }
 
@@ -216,15 +230,15 @@ impl Undo {
         &self,
         members: &[String],
         security: Option<&Security>,
-    ) -> Result<Option<String>, UnderTestError> {
+    ) -> Result<String, UnderTestError> {
         if self.attach.keep_keys {
-            return Ok(None);
+            return Ok(format!("kept the keys under {:?}", self.prefix));
         }
         let cluster = SharedCluster::new(members, security, self.api_version)?;
         for written in &self.ranges {
             cluster.delete_keys(written.mode(), &self.prefix).await?;
         }
-        Ok(Some(format!("deleted the keys under {:?}", self.prefix)))
+        Ok(format!("deleted the keys under {:?}", self.prefix))
     }
 
     async fn merge_regions(
