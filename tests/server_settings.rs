@@ -16,20 +16,21 @@ fn settings_reach_their_stores_and_the_plan() {
     let place = Place::new();
     let file = "\u{feff}[raftstore]\r\ncapacity = '2GB'\r\n[storage]\r\ndata-dir = '/data'\r\n";
     fs::write(place.0.path().join("production.toml"), file).expect("written");
-    let test = format!(
-        "test {} {SMALL} --set 2:raftstore.capacity=3GB --tikv-config production.toml",
-        place.programs()
-    );
+    let test = format!("test {} {SMALL} --tikv-config production.toml", place.programs());
+    // The embedded PD gives the id 101 to the first store.
+    let said = place.expect(&format!("{test} --set 1:raftstore.capacity=3GB"), 64);
+    assert!(said.contains("store-101"), "{said}");
+    let test = format!("{test} --set 101:raftstore.capacity=3GB");
     let (code, said) = place.run_until(&test, is_tested);
     assert_eq!(code, Some(0), "{said}");
     let read = |name: &str| fs::read_to_string(place.latest().join(name)).expect(name);
-    for (file, capacity) in [("config/tikv.toml", "2GB"), ("config/tikv-2.toml", "3GB")] {
+    for (file, capacity) in [("config/tikv.toml", "2GB"), ("config/tikv-1.toml", "3GB")] {
         let written: toml::Table = read(file).parse().expect("TOML");
         assert_eq!(written["raftstore"]["capacity"].as_str(), Some(capacity));
         assert_eq!(written["storage"].get("data-dir"), None);
     }
     let plan: Value = serde_json::from_str(&read("plan.json")).expect("JSON");
-    let settings = json!(["raftstore.capacity=2GB", "2:raftstore.capacity=3GB"]);
+    let settings = json!(["raftstore.capacity=2GB", "101:raftstore.capacity=3GB"]);
     assert_eq!(plan["config"]["target"]["settings"], settings);
     let verdict: Value = serde_json::from_str(&read("verdict.json")).expect("JSON");
     let compared = json!({ "regions": 1, "replicas": 3, "keys": 11, "differing-keys": 0 });
@@ -45,7 +46,6 @@ fn bad_settings_are_rejected_with_their_cause_before_a_server_starts() {
         ("--set raftstore.capacty=1GB", 64, "raftstore.capacty"),
         ("--set 3:storage.reserve-spce=1GB", 64, "storage.reserve-spce"),
         ("--set pd:schedule.nothing=1", 64, "schedule.nothing"),
-        ("--set 4:raftstore.capacity=1GB", 64, "--stores"),
         ("--set storage.api-version=3", 64, "--api-version"),
         ("--tikv-config broken.toml", 65, "line 2"),
         ("--pd-config absent.toml", 66, "absent.toml"),

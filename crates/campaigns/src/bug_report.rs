@@ -184,7 +184,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Verdict, log_lines: &[String]) -> St
     let defaults = match plan.config.target.capabilities() {
         it if it.shared => "The cluster was already running, so add its own settings.".to_owned(),
         it if it.real_tikv => format!(
-            "The tester's defaults (small caches, {timing}), plus the following. `N:` is the N-th store."
+            "The tester's defaults (small caches, {timing}), plus the following. `N:` is one store."
         ),
         _ => "This run tested the cluster that is built into jepsen-tikv, not TiKV.".to_owned(),
     };

@@ -25,6 +25,9 @@ impl Plan {
         }
         self.equip(&mut config, self.traits().needs_proxy);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
+            for setting in &mut binaries.settings {
+                self.place_setting(setting);
+            }
             // The settings of a long-lived cluster must suit all of its rounds.
             let hastens_feed = self.config.workload.change_feed && !self.is_round();
             binaries.consistency_check = self.traits().runs_workload()

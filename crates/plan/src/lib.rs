@@ -127,6 +127,7 @@ impl Plan {
         self.check_txn_options()?;
         (self.traits().check)(self).map_err(PlanError::Config)?;
         self.check_aims()?;
+        self.check_store_settings()?;
         self.check_experiment()?;
         self.check_liveness()
     }

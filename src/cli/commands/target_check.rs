@@ -36,8 +36,9 @@ impl TargetCheckArgs {
         // The check mounts the disks and kills a store without a schedule.
         let is_tried =
             |flag: &str| matches!(flag, "disk-faults" | "kill-command" | "start-command");
-        let untested = Plan::draw(config.clone())?.untested();
-        match untested.into_iter().find(|option| !is_tried(&option.flag)) {
+        let plan = Plan::draw(config.clone())?;
+        plan.check_store_settings()?;
+        match plan.untested().into_iter().find(|option| !is_tried(&option.flag)) {
             Some(option) => Err(option.into()),
             None => Ok(config),
         }

@@ -39,7 +39,7 @@ fn settings_take_effect_and_unknown_ones_are_rejected() {
     assert!(!place.0.path().join("runs").exists());
     let verdict = valid(
         "--keys 50 --value-bytes 5000 --rate 60 --time 8 --nemesis none \
-         --set 2:rocksdb.defaultcf.write-buffer-size=64KB \
+         --set 1:rocksdb.defaultcf.write-buffer-size=64KB \
          --set raftstore.consistency-check-interval=0s",
     );
     assert!(count(&verdict, "flushes") > 0);

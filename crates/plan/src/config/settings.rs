@@ -70,7 +70,8 @@ const ABOUT_LABELS: [&str; 4] = [
 pub enum Servers {
     /// Every store.
     Stores,
-    /// One store, counted from 1 in the order of starting.
+    /// One store: its id in a plan that has `store-ids`, and otherwise its place in the order of
+    /// starting, from 1.
     Store(u32),
     /// Every PD member.
     Pd,
@@ -90,7 +91,7 @@ pub struct ServerSetting {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SettingError {
     /// The text does not have the form of a setting.
-    #[error("expected KEY=VALUE for all stores, N:KEY=VALUE for the N-th store, or pd:KEY=VALUE")]
+    #[error("expected KEY=VALUE for all stores, N:KEY=VALUE for store-N, or pd:KEY=VALUE")]
     Form,
     /// A flag sets this key.
     #[error("{0} is set by {1}")]
@@ -126,6 +127,10 @@ impl ServerSetting {
     /// Returns the servers that it applies to.
     pub fn servers(&self) -> Servers {
         self.servers
+    }
+
+    pub(crate) fn move_to(&mut self, servers: Servers) {
+        self.servers = servers;
     }
 
     /// Returns the dotted key.

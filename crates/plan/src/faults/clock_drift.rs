@@ -125,7 +125,8 @@ fn margin_ppm(config: &Config) -> Option<u32> {
     let timing = config.cluster.profile.timing();
     let (mut lease_ms, mut vote_ms) = (0, u64::MAX);
     // A store that a fault adds has only the shared settings.
-    for store in (1..=config.cluster.stores).map(Servers::Store).chain([Servers::Stores]) {
+    let named = config.target.settings().iter().map(ServerSetting::servers);
+    for store in named.filter(|servers| *servers != Servers::Pd).chain([Servers::Stores]) {
         let number = |key, default| match value(config, store, key)
             .or_else(|| value(config, Servers::Stores, key))
         {

@@ -140,6 +140,7 @@ impl<'a> Run<'a> {
             target.require_failpoints(&plan).await?;
             if plan.awaits_store_ids() {
                 plan.set_store_ids(target.store_ids().await)?;
+                target.reconfigure_stores(plan.started(), self.plan.started()).await?;
             }
             if let Some(lie) = plan.config.workload.lie {
                 target.begin_lies(lie, plan.config.seed).await?;

@@ -24,13 +24,13 @@ use std::{
 /// The flags that configure real TiKV and PD.
 #[derive(Debug, Args)]
 pub struct ServerSettingsArgs {
-    /// binaries: a TiKV configuration file to merge over the tester's; N:FILE for the N-th store
+    /// binaries: a TiKV configuration file to merge over the tester's; N:FILE for store-N
     #[arg(long, value_name = "[N:]FILE", hide_short_help = true)]
     tikv_config: Vec<String>,
     /// binaries: a PD configuration file to merge over the tester's
     #[arg(long, value_name = "FILE", hide_short_help = true)]
     pd_config: Option<PathBuf>,
-    /// binaries: a TiKV setting, which overrides files; N:KEY=VALUE for the N-th store,
+    /// binaries: a TiKV setting, which overrides files; N:KEY=VALUE for store-N,
     /// pd:KEY=VALUE for PD (may be repeated)
     #[arg(long, value_name = "[N:|pd:]KEY=VALUE", hide_short_help = true)]
     set: Vec<String>,

@@ -79,6 +79,9 @@ impl LocalCluster {
         (shape.api_version, shape.enable_ttl) = (cluster.api_version, cluster.enable_ttl);
         if let TargetConfig::Binaries(programs) = target {
             write_unchecked(programs, shape, &self.run_path)?;
+            if let Some(foreign) = &mut self.launcher.foreign {
+                foreign.programs.settings.clone_from(&programs.settings);
+            }
         }
         Ok(())
     }

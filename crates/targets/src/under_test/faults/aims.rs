@@ -6,7 +6,7 @@ use crate::{UnderTestError, kinds::machines::Control, under_test::UnderTest};
 use client::pd_http::PdHttpError;
 use futures::future::join_all;
 use nemesis::{Disturbance, FAULTS_MAX, NetworkPlace, Scope, Server, StoreId, TargetError};
-use plan::Plan;
+use plan::{Plan, config::Config};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
     task::spawn_blocking,
@@ -24,6 +24,20 @@ impl UnderTest {
     pub async fn store_ids(&self) -> Vec<StoreId> {
         let started = self.on_local(|cluster| Ok(cluster.stores_as_started())).await;
         started.unwrap_or_else(|_| self.places.lock().keys().copied().collect())
+    }
+
+    /// Restarts the stores if a setting must move. A store's id is known only once it runs.
+    pub async fn reconfigure_stores(&self, new: Config, old: Config) -> Result<(), UnderTestError> {
+        if new == old {
+            return Ok(());
+        }
+        let restarted = self.with_local(move |cluster, _| cluster.restart_stores(&new, &old));
+        match restarted.await?.transpose()?.flatten() {
+            Some(refusal) => Err(UnderTestError::Unsuited(format!(
+                "a store rejected its own settings when it was restarted with them: {refusal}"
+            ))),
+            None => Ok(()),
+        }
     }
 
     /// Finds the servers that a plan's aimed faults name, and returns them. With zones, it labels
