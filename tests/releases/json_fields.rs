@@ -24,6 +24,29 @@ pub fn assert_fields_kept(what: &str, old: &str, new: &str) {
     assert!(lost.is_empty(), "{what} lost these fields: {lost:#?}");
 }
 
+/// Asserts that the new JSON has every value of the old one, in the same place.
+#[track_caller]
+pub fn assert_values_kept(place: &str, old: &Value, new: &Value) {
+    match old {
+        Value::Object(members) => {
+            for (name, member) in members {
+                assert_values_kept(&format!("{place}.{name}"), member, &new[name]);
+            }
+        }
+        Value::Array(items) => {
+            assert_eq!(new.as_array().map(Vec::len), Some(items.len()), "{place}");
+            for (index, item) in items.iter().enumerate() {
+                assert_values_kept(&format!("{place}[{index}]"), item, &new[index]);
+            }
+        }
+        Value::Number(number) if number.is_f64() => {
+            let error = new.as_f64().zip(old.as_f64()).map(|(new, old)| (new - old).abs());
+            assert!(error.is_some_and(|error| error < 1e-6), "{place}: {old} became {new}");
+        }
+        _ => assert_eq!(new, old, "{place}"),
+    }
+}
+
 /// Like [`assert_fields_kept`], for the fields that the manual names. Paths that begin with one of
 /// `ignored` are left out.
 #[track_caller]

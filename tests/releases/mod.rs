@@ -3,6 +3,7 @@
 //! The folder of each release holds what its binary wrote (`record.py`). Never edit or record it
 //! again to make a test pass. docs/files.md states the guarantees.
 
+mod bug_records;
 mod bugs;
 mod campaigns;
 mod clusters;
@@ -38,6 +39,11 @@ const WITH_EXPLANATIONS: &[&str] = RELEASES.split_at(6).1;
 const WITH_ROUNDS: &[&str] = RELEASES.split_at(7).1;
 /// The releases that have triage, and follow each bug from night to night.
 const WITH_BUGS: &[&str] = RELEASES.split_at(8).1;
+
+/// The releases that have plans of version 2, verdicts of version 1, and records of bugs and of
+/// requests. Their fixtures have only the steps `runs`, `plans`, `later_plans`, `bug_records` and
+/// `request_record`.
+const WITH_RECORDS: [&str; 1] = ["70e89669"];
 
 /// Returns the releases whose interrupted nightly runs resume. Later ones record the tester's
 /// build, and resume only with that.

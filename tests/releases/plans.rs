@@ -1,8 +1,8 @@
-//! Plans of version 1 mean the same after their conversion.
+//! Plans of version 1 mean the same after their conversion, and those of version 2 are read whole.
 //!
 //! `plans-version-1.tar.zst` has `docs/plans` as it was in that version.
 
-use super::{RELEASES, fixture::Fixture};
+use super::{RELEASES, WITH_RECORDS, fixture::Fixture, json_fields::assert_values_kept};
 use crate::place::history_lines;
 use plan::{Plan, migrate::OldText};
 use serde_json::{Map, Value, json};
@@ -114,6 +114,18 @@ fn every_plan_of_the_releases_has_the_same_faults() {
         }
     }
     assert!(kinds.len() > 30, "{kinds:?}");
+}
+
+#[test]
+fn every_plan_of_version_2_is_read_whole() {
+    for release in WITH_RECORDS {
+        let plans = plans_in(&format!("{release}/files.tar.zst"));
+        assert!(plans.len() >= 20, "{release}");
+        for (name, old) in plans {
+            let plan = Plan::parse(old.to_string().as_bytes()).expect(&name);
+            assert_values_kept(&name, &old, &json!(plan));
+        }
+    }
 }
 
 #[test]

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Records the fixtures of a release: tests/releases/record.py BINARY COMMIT
+"""Records the fixtures of a release: tests/releases/record.py BINARY COMMIT [STEP...]
 
-In: the binary of a released commit, and real servers in TIKV_SERVER and PD_SERVER.
-Out: COMMIT/files.tar.zst next to this script, with a folder for each step below and the files that
+In: the binary of a released commit, and real servers in TIKV_SERVER and PD_SERVER for the step
+real_tikv. By default all steps run.
+Out: COMMIT/files.tar.zst next to this script, with a folder for each step and the files that
 the release wrote there. NAME.out is the standard output of a command and NAME.code its exit code.
 
 HTML reports, zip archives and the stores' data of test runs are left out, the identifiers of the
@@ -35,7 +36,7 @@ SETTINGS = """\
 [simulate]
 stores = 3
 keys = 7
-time = 2
+time = 10
 seed = 11
 rate = 20
 nemesis = ["pause-leader", "kill-all"]
@@ -77,6 +78,17 @@ nemeses = ["none"]
 targets = ["binaries --tikv-server servers/tikv-server --pd-server servers/pd-server"]
 profiles = ["fast"]
 clients = ["direct"]
+"""
+# A part of a stand-in for tikv-server: the second store panics once, after the first CAS of a run.
+PANIC = """\
+for flag; do case $flag in --log-file=*) log=${flag#*=} ;; --data-dir=*) store=${flag##*[!0-9]} ;; esac; done
+if [ "${0##*/}" = tikv-server ] && [ "$store" = 2 ] && mkdir panicked 2>/dev/null; then
+  (
+    until grep -rqs --include=history.jsonl '"f":"cas"' "ROOT/nights/latest/runs"/register*; do kill -0 $$ || exit; sleep 0.3; done
+    echo "[$(date -u '+%Y/%m/%d %T.%3N') +00:00] [FATAL] [lib.rs:480] [\\"MESSAGE\\"] [location=components/cdc/src/delegate.rs:400]" >>"$log"
+    kill -KILL $$
+  ) >/dev/null 2>&1 &
+fi
 """
 # Only real TiKV has a change feed, so this record of one write is written here. The release checks it.
 FEED = [
@@ -142,7 +154,8 @@ def runs():
     shutil.copytree(ROOT / "invalid", ROOT / "shrink", symlinks=True)
     run("shrink", "shrink runs/latest --attempts-per-step 2", "shrink", codes=(0, 1))
     run("invalid", "when runs/latest --branches 2 --moments 2", codes=(0, 1, 2))
-    run("transactions", f"simulate {SMALL} --workload append --nemesis kill-one --time 15 --seed 1", "run")
+    lists = SMALL.replace(" --value-bytes 16", "")
+    run("transactions", f"simulate {lists} --workload append --nemesis kill-one --time 15 --seed 1", "run")
 
 
 def real():
@@ -315,6 +328,38 @@ def bugs() -> None:
         history.unlink()
 
 
+def bug_records() -> None:
+    """Records four nightly runs, which leave a known, a declared, a fixed and an open bug."""
+    folder = ROOT / "bug-records"
+    (folder / "servers").mkdir(parents=True)
+    stand_in = (pathlib.Path(__file__).resolve().parents[2] / ".ci/engines/server.sh").read_text()
+    declared = '[[known-issues]]\nname = "ours"\ncrash = "our own assertion"\n'
+    for night, defect, panic in [
+        ("known", "", "assertion failed, left: MiniLock"),
+        ("declared", "", "our own assertion"),
+        ("fixed", "--defect=failed-cas-writes", ""),
+        ("open", "--defect=conflict-unchecked", ""),
+    ]:
+        settings = BUGS if panic else BUGS.replace("--stores 3", "--stores 1 --replicas 1")
+        if panic:
+            settings = re.sub(', "append[^"]*"', "", settings)
+        (folder / "nightly.toml").write_text(settings + declared)
+        shutil.rmtree(folder / "panicked", ignore_errors=True)
+        code = PANIC.replace("MESSAGE", panic).replace("ROOT", str(folder)).replace("panicked", f"{folder}/panicked")
+        for name in SERVERS:
+            (folder / "servers" / name).write_text(f"#!/bin/bash\ntester={BINARY} defect={defect}\n{code if panic else ''}{stand_in}")
+            (folder / "servers" / name).chmod(0o755)
+        run("bug-records", "nightly --config nightly.toml --seed 7 --time-limit 30m", night, codes=(0, 2) if panic else (1,))
+    for history in folder.glob("nights/2*/runs/**/history.jsonl"):
+        history.unlink()
+
+
+def request_record() -> None:
+    """Records a failure of transactions, with its requests.jsonl."""
+    flags = "--stores 1 --replicas 1 --concurrency 4 --keys 2 --rate 40 --client direct --nemesis none"
+    run("requests", f"test --workload append {flags} --defect conflict-unchecked --time 8 --seed 1", "run", codes=(1,))
+
+
 def real_tikv() -> None:
     """Records a run of administration, and a default nightly run that keeps its round."""
     target = "--target binaries"
@@ -367,7 +412,7 @@ def cluster():
         run("cluster", "cluster down --tag old")
 
 
-STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly, nights, bugs, real_tikv]
+STEPS = [runs, real, plans, later_plans, experiments, episodes, requests, stalls, records, change_feed, campaigns, cluster, nightly, nights, bugs, bug_records, request_record, real_tikv]
 
 
 def anonymise():
@@ -392,13 +437,16 @@ def pack(out):
 
 
 def main():
-    binary, commit = sys.argv[1:]
+    binary, commit, *names = sys.argv[1:]
+    steps = {step.__name__: step for step in STEPS}
+    if unknown := set(names) - set(steps):
+        sys.exit(f"no such step: {', '.join(sorted(unknown))}")
     out = pathlib.Path(__file__).resolve().parent / commit
     BINARY.parent.mkdir(parents=True)
     shutil.copy(binary, BINARY)
     out.mkdir(exist_ok=True)
-    for step in STEPS:
-        step()
+    for name in names or steps:
+        steps[name]()
     pack(out)
     shutil.rmtree(ROOT)
 

@@ -1,7 +1,13 @@
 //! The releases' raw sequences, standard test, and requests in histories and verdicts.
 
-use super::{WITH_REQUESTS, episodes::assert_same_verdict, fixture::Fixture};
+use super::{
+    WITH_RECORDS, WITH_REQUESTS,
+    episodes::assert_same_verdict,
+    fixture::{Fixture, documents},
+    json_fields::assert_values_kept,
+};
 use serde_json::{Value, json};
+use transactions::requests::{Header, Request, VERSION};
 
 #[test]
 fn old_plans_keep_their_raw_sequences_standard_test_and_strictness() {
@@ -32,6 +38,19 @@ fn old_requests_get_the_same_results_and_a_report() {
             let new = assert_same_verdict(&fixture, "runs/latest", code, &fixture.text(file));
             assert_eq!(results(&new), old, "{folder}");
             fixture.run("report runs/latest", 0);
+        }
+    }
+}
+
+#[test]
+fn an_old_record_of_requests_is_read_whole() {
+    for release in WITH_RECORDS {
+        let lines = documents(&Fixture::of(release, "requests").text("runs/latest/requests.jsonl"));
+        let header: Header = serde_json::from_value(lines[0].clone()).expect("a header");
+        assert!(header.version <= VERSION && lines.len() > 100, "{release}");
+        for line in &lines[1..] {
+            let request: Request = serde_json::from_value(line.clone()).expect("a request");
+            assert_values_kept(release, line, &json!(request));
         }
     }
 }

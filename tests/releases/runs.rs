@@ -1,7 +1,7 @@
 //! Run directories, plans and settings of the releases.
 
 use super::{
-    AFTER_FIRST, FIRST, RELEASES, WITH_EXPLANATIONS,
+    AFTER_FIRST, FIRST, RELEASES, WITH_EXPLANATIONS, WITH_RECORDS,
     fixture::{Fixture, http_get},
     json_fields::{assert_documented_kept, assert_fields_kept, assert_metrics_kept},
 };
@@ -15,7 +15,10 @@ const REPLACED: [&str; 3] = [".config.workload.client-retries", ".client-retries
 fn recorded_runs() -> impl Iterator<Item = Fixture> {
     let raw = RELEASES.into_iter().flat_map(|it| [(it, "valid"), (it, "invalid"), (it, "real")]);
     let transactional = AFTER_FIRST.iter().map(|it| (*it, "transactions"));
-    raw.chain(transactional).map(|(release, folder)| Fixture::of(release, folder))
+    let folders = ["valid", "invalid", "transactions", "requests"];
+    let recent =
+        WITH_RECORDS.into_iter().flat_map(move |release| folders.map(|own| (release, own)));
+    raw.chain(transactional).chain(recent).map(|(release, folder)| Fixture::of(release, folder))
 }
 
 /// A command that serves pages until this is dropped.
@@ -58,7 +61,7 @@ fn old_runs_get_the_same_verdict_with_all_its_fields() {
 
 #[test]
 fn every_old_verdict_is_converted_with_all_its_fields() {
-    for release in RELEASES {
+    for release in RELEASES.into_iter().chain(WITH_RECORDS) {
         let verdicts = Fixture::verdicts(release);
         let files = verdicts.files(|name| name == "verdict.json");
         assert!(files.len() >= 8, "{release}");
@@ -110,7 +113,7 @@ fn old_runs_get_a_report_and_an_export() {
 
 #[test]
 fn old_counterexamples_are_still_invalid() {
-    for release in RELEASES {
+    for release in RELEASES.into_iter().chain(WITH_RECORDS) {
         let fixture = Fixture::of(release, "invalid");
         let counterexamples = fixture.files(|name| name.starts_with("counterexample-"));
         assert!(!counterexamples.is_empty());
