@@ -5,7 +5,7 @@
 
 use crate::{
     blocking,
-    preflight::survey,
+    preflight::{client_libraries, survey},
     process::{
         own_program,
         programs::{self, Stamp},
@@ -16,8 +16,8 @@ use crate::{
     },
 };
 use parking_lot::Mutex;
-use plan::config::{Config, TargetConfig};
-use ring::digest::{Context, SHA256};
+use plan::config::{Config, ServerSetting, TargetConfig};
+use ring::digest::{Context, SHA256, digest};
 use run_directory::plain_file;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -29,7 +29,8 @@ use std::{
 };
 
 /// Shells and interpreters are here. They are part of the machine, and not of what is tested.
-const SYSTEM: [&str; 4] = ["/bin", "/usr/bin", "/usr/lib", "/usr/sbin"];
+const SYSTEM: [&str; 7] =
+    ["/bin", "/lib", "/lib64", "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/sbin"];
 /// The number of digits that people compare.
 const DIGITS_SHOWN: usize = 12;
 
@@ -57,8 +58,12 @@ pub enum Program {
     Pd,
     /// The `tikv-server` of `--upgrade-to`.
     Upgrade,
+    /// The user's settings of a target's servers.
+    Settings,
     /// A file of `--client-command`.
     Client,
+    /// The code that the client program may load as it runs.
+    Libraries,
     /// A program that a wrapper script names or has started.
     Wrapped,
     /// `jepsen-tikv` itself.
@@ -84,6 +89,12 @@ pub struct Build {
     /// The hash of its file.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub sha256: String,
+    /// The time of its compilation that it reports, in UTC.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub built: String,
+    /// The profile that a TiKV reports, such as `debug` or `release`.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub profile: String,
 }
 
 impl Build {
@@ -134,6 +145,29 @@ impl Build {
         all
     }
 
+    /// Returns the user's settings of a target as a part of its build. No settings have no hash.
+    pub fn of_settings(settings: &[ServerSetting], target: &str) -> Self {
+        let mut build = Self { of: target.into(), program: Program::Settings, ..Self::default() };
+        if !settings.is_empty() {
+            let lines: Vec<String> = settings.iter().map(ToString::to_string).collect();
+            build.sha256 = hex::encode(digest(&SHA256, lines.join("\n").as_bytes()));
+        }
+        build
+    }
+
+    /// Returns the libraries of a client program, unless its own files are all that it runs.
+    /// A different hash shows a change, but an equal one does not rule it out.
+    pub fn of_client_libraries(config: &Config) -> Option<Self> {
+        let command = config.workload.client_command.as_ref()?;
+        let sha256 = client_libraries::hash(&command.words())?;
+        Some(Self {
+            of: command.to_string(),
+            program: Program::Libraries,
+            sha256,
+            ..Self::default()
+        })
+    }
+
     /// Returns a server's build as PD lists it.
     pub fn reported(component: &str, version: &str, commit: &str) -> Self {
         let program = if component == "pd" { Program::Pd } else { Program::Tikv };
@@ -165,7 +199,9 @@ impl Build {
             Program::Tikv => format!("TiKV of {of}"),
             Program::Pd => format!("PD of {of}"),
             Program::Upgrade => format!("TiKV to which {of} upgrades"),
+            Program::Settings => format!("server configuration of {of}"),
             Program::Client => format!("client {of}"),
+            Program::Libraries => format!("libraries of client {of}"),
             Program::Wrapped => format!("wrapped {of}"),
             Program::Tester => "jepsen-tikv".into(),
         }
@@ -178,7 +214,11 @@ impl Build {
         let version = Some(self.version.clone()).filter(|it| !it.is_empty());
         let parts = [version, digits("commit", &self.commit), digits("SHA-256", &self.sha256)];
         let known: Vec<String> = parts.into_iter().flatten().collect();
-        if known.is_empty() { "unidentified".into() } else { known.join(", ") }
+        match self.program {
+            _ if !known.is_empty() => known.join(", "),
+            Program::Settings => "none".into(),
+            _ => "unidentified".into(),
+        }
     }
 }
 
@@ -198,8 +238,13 @@ fn server(program: Program, word: &Path) -> Build {
     }
     let printed = blocking(async { configuration_check::version(word).await.ok() });
     let field = |name| field(printed.as_deref().unwrap_or_default(), name);
-    let build =
-        Build { version: field("Release Version:"), commit: field("Git Commit Hash:"), ..own };
+    let build = Build {
+        version: field("Release Version:"),
+        commit: field("Git Commit Hash:"),
+        built: field("UTC Build Time:"),
+        profile: field("Profile:"),
+        ..own
+    };
     asked.push(build.clone());
     build
 }
@@ -265,7 +310,7 @@ fn field(printed: &str, name: &str) -> String {
     if is_known { value.chars().take(100).collect() } else { String::new() }
 }
 
-fn is_of_system(path: &Path) -> bool {
+pub(super) fn is_of_system(path: &Path) -> bool {
     SYSTEM.iter().any(|it| path.starts_with(it))
 }
 

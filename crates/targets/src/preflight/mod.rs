@@ -2,5 +2,6 @@
 //! it will test (`builds`), and what its plan will do to an attached cluster (`impact`).
 
 pub mod builds;
+mod client_libraries;
 pub mod impact;
 pub mod survey;

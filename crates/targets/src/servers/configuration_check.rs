@@ -78,7 +78,8 @@ fn listed_keys(printed: &str) -> Option<BTreeSet<String>> {
     info["Parameters"].as_array()?.iter().map(|it| Some(it["Name"].as_str()?.to_owned())).collect()
 }
 
-async fn printed(
+/// Runs a command within a deadline, and returns all that it printed. Errors name the last two.
+pub async fn printed(
     mut command: tokio::process::Command,
     program: &Path,
     flag: &str,

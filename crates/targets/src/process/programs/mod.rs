@@ -178,7 +178,7 @@ fn inherited() -> Option<Programs> {
 }
 
 /// Returns the file that `exec` finds for a bare name.
-fn on_path(name: &Path) -> Option<PathBuf> {
+pub(crate) fn on_path(name: &Path) -> Option<PathBuf> {
     let folders = std::env::var_os("PATH").filter(|_| name.components().count() == 1)?;
     std::env::split_paths(&folders).map(|folder| folder.join(name)).find(|it| it.is_file())
 }
