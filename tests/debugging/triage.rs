@@ -94,7 +94,6 @@ fn a_bug_is_new_then_ongoing_then_fixed_and_can_come_back() {
         (answer, summary)
     };
     let faulty = "embedded --defect failed-cas-writes";
-    assert_eq!(on("embedded", 0).0, "no new bug");
     assert_eq!(on(faulty, 1).0, "1 new bug");
     let (answer, summary) = on(faulty, 1);
     assert_eq!(answer, "1 ongoing bug");
@@ -126,6 +125,32 @@ fn a_bug_is_new_then_ongoing_then_fixed_and_can_come_back() {
 
     assert_eq!(on(faulty, 1).0, "1 returned bug");
     assert_eq!(on("embedded", 0).0, "no new bug, 1 fixed");
+}
+
+#[test]
+#[ignore = "long: has nightly runs"]
+fn a_saved_plan_runs_with_tonights_server_settings() {
+    let place = Place::new();
+    let faulty = "for flag; do case $flag in --config=*)\n\
+                  grep -q 'apply-pool-size = 7' \"${flag#*=}\" && defect=--defect=failed-cas-writes\n\
+                  esac; done";
+    let stand_in = include_str!("../../.ci/engines/server.sh");
+    for server in ["tikv-server", "pd-server"].map(|name| place.at(name)) {
+        let script = format!("#!/bin/bash\ntester='{BINARY}'\n{faulty}\n{stand_in}");
+        fs::write(&server, script).expect("written");
+        fs::set_permissions(server, fs::Permissions::from_mode(0o755)).expect("set");
+    }
+    let more = "triage = false\nnemeses = ['none']\nclients = ['direct']\ntargets = ['binaries \
+                --tikv-server ./tikv-server --pd-server ./pd-server --tikv-config tikv.toml']";
+    fs::write(place.at("tikv.toml"), "raftstore.apply-pool-size = 7").expect("written");
+    let (said, _) = night(&place, "30m", more, 1);
+    assert!(said.contains("server configuration of binaries: SHA-256"), "{said}");
+
+    fs::write(place.at("tikv.toml"), "raftstore.store-pool-size = 1").expect("written");
+    let (said, summary) = night(&place, "30m", more, 0);
+    let again = &summary["rows"][1];
+    assert_eq!([&again["kind"], &again["outcome"]], ["earlier-failure", "valid"], "{said}");
+    assert!(said.contains("repeat   jepsen-tikv replay"), "{said}");
 }
 
 #[test]

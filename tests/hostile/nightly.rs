@@ -85,7 +85,8 @@ fn any_name_of_a_known_issue_works_and_stays_in_the_output_directory() {
     // Known issues get only a sixth of the limit.
     settings["budget"] = json!("3000");
     settings["known-issues"] = names.map(|name| json!({ "name": name, "shown-by": flags })).into();
-    write(&place.at("nightly.toml"), toml::to_string(settings).expect("TOML"));
+    let settings = toml::to_string(settings).expect("TOML");
+    write(&place.at("nightly.toml"), format!("triage = false\n{settings}"));
     write(&place.at("nights/1/journal.jsonl"), text(&lines));
     write(&place.at("mine/file"), "mine");
 

@@ -9,12 +9,14 @@ pub mod children;
 pub mod held;
 mod options;
 mod other_build;
+mod other_settings;
 mod repetition;
 pub(crate) mod sought;
 mod streak;
 
 pub use options::RunOptions;
 pub(crate) use other_build::on_build;
+pub(crate) use other_settings::OtherSettings;
 pub(crate) use sought::Sought;
 pub(crate) use streak::Streak;
 

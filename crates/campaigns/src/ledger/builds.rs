@@ -9,10 +9,11 @@ pub use targets::preflight::builds::{Build, Program};
 pub struct Builds(BTreeMap<String, BTreeSet<Build>>);
 
 impl Builds {
-    /// Returns the builds of one run.
+    /// Returns the builds of one run. A client's libraries are left out, because their hash includes
+    /// whatever else a machine has installed.
     pub fn of<'a>(builds: impl IntoIterator<Item = &'a Build>) -> Self {
         let mut all = Self::default();
-        for build in builds {
+        for build in builds.into_iter().filter(|build| build.program != Program::Libraries) {
             all.0.entry(build.name()).or_default().insert(build.clone());
         }
         all
@@ -51,6 +52,7 @@ impl Builds {
     /// Lists the servers of each target, and then the other programs.
     pub fn listed(&self) -> Vec<Build> {
         let mut all: Vec<Build> = self.0.values().flatten().cloned().collect();
+        all.retain(|build| build.program != Program::Settings || !build.sha256.is_empty());
         all.sort_by_cached_key(|it| (it.program.max(Program::Upgrade), it.clone()));
         all
     }

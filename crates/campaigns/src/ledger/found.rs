@@ -60,6 +60,16 @@ impl Found {
         }
     }
 
+    /// Returns true if one of the user's known issues excuses it.
+    pub(crate) fn is_declared(&self) -> bool {
+        self.covers.is_some()
+    }
+
+    /// Returns the identity that it has in its run's verdict, which knows no declarations.
+    pub(crate) fn undeclared_identity(&self) -> &str {
+        self.covers.as_ref().unwrap_or(&self.identity)
+    }
+
     pub(crate) fn is_same_bug(&self, other: &Self) -> bool {
         self.identity == other.identity && self.known == other.known
     }

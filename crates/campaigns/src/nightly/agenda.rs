@@ -14,10 +14,13 @@ use super::{
 use crate::{
     CampaignError,
     agenda::{Agenda, Cut, Limit, Test, Tests},
-    attempts::on_build,
+    attempts::{OtherSettings, on_build},
     ledger::{Record, Role, Skip, Skipped, Step},
 };
-use plan::{Plan, config::TargetConfig};
+use plan::{
+    Plan,
+    config::{ServerSetting, TargetConfig},
+};
 
 /// The shortest limit that repeats the registry's bugs of clients. They say nothing about TiKV.
 const REGISTRY_FROM_MS: u64 = 3_600_000;
@@ -34,6 +37,16 @@ pub struct Sources<'a> {
     pub bugs: &'a Bugs,
     pub failing: &'a FailingPlans,
     pub read: ReadPlan<'a>,
+}
+
+/// The circumstances in which a saved plan has failed.
+#[derive(Default)]
+struct Failed {
+    origin: Option<Origin>,
+    /// The known issue that it was to show.
+    issue: Option<String>,
+    /// Each list of server settings that the user had then.
+    settings: Vec<Vec<ServerSetting>>,
 }
 
 impl Sources<'_> {
@@ -53,7 +66,7 @@ impl Sources<'_> {
         for plan in saved.iter().filter(|it| self.is_due(it)) {
             let label = plan.label();
             let is_fixed = self.bugs.are_fixed(&plan.name);
-            if !is_fixed && self.bugs.0.get(&plan.name).is_some_and(Bug::is_open) {
+            if !is_fixed && self.bugs.0.get(&plan.name).is_some_and(Bug::is_followed) {
                 tests.reproducers.push(label);
             } else if !is_fixed && earlier.last_pass(&label).is_none() {
                 tests.unresolved.push(label);
@@ -92,13 +105,13 @@ impl Sources<'_> {
         })
     }
 
-    /// Returns the target that showed a saved plan's failure, and the known issue that it was to show.
-    fn origin_of(&self, saved: &FailingPlan) -> (Option<Origin>, Option<String>) {
+    fn failure_of(&self, saved: &FailingPlan) -> Failed {
         if let Some(bug) = self.bugs.of_plan(&saved.name).min_by_key(|bug| bug.key != saved.name) {
             let is_gone = |origin| self.targets.successor(origin).is_none();
             let target =
                 bug.targets.iter().min_by_key(|it| (it.fixed.is_some(), is_gone(&it.origin)));
-            return (target.map(|it| it.origin.clone()), bug.issue.clone());
+            let origin = target.map(|target| target.origin.clone());
+            return Failed { origin, issue: bug.issue.clone(), settings: bug.settings.clone() };
         }
         // The plan of an error has no record.
         let is_own =
@@ -107,15 +120,17 @@ impl Sources<'_> {
             let step = &night.rows.iter().find(is_own)?.step;
             let origin =
                 (!step.target.is_empty()).then(|| Origin::named(&night.settings, &step.target));
-            Some((origin, step.reproduces().map(Into::into)))
+            let settings =
+                origin.iter().map(|own| night.header().settings_of(own.number)).collect();
+            Some(Failed { origin, issue: step.reproduces().map(Into::into), settings })
         });
         last.unwrap_or_default()
     }
 
-    /// Returns the replay of a saved plan on the target that showed its failure. That of a fixed bug
-    /// takes its turn among the probes.
+    /// Returns the replay of a saved plan on the target that showed its failure, with tonight's
+    /// server settings. That of a fixed bug takes its turn among the probes.
     fn retry(&self, saved: &FailingPlan, is_fixed: bool) -> Result<Test, Skipped> {
-        let (origin, issue) = self.origin_of(saved);
+        let Failed { origin, issue, settings } = self.failure_of(saved);
         let origin = origin.as_ref();
         let step = Step::from(Role::EarlierFailure { issue });
         let unusable = |why| {
@@ -130,9 +145,11 @@ impl Sources<'_> {
         let name = successor.map_or_default(|it| self.header.settings.target_name(it.number));
         let target = retry.target.map_or(&name, |it| &it.name);
         let defects = origin.and_then(|it| self.targets.defects_after(it, &plan.config));
-        if is_fixed || defects.is_some() {
+        let current = retry.target.map_or(&[][..], |target| target.config.settings());
+        let tonight = OtherSettings::between(&settings, current).applied_to(plan.clone());
+        if is_fixed || defects.is_some() || tonight != plan {
             let build = self.targets.build_for(&plan.config, origin).map_err(unusable)?;
-            let mut plan = on_build(&plan, &build).map_err(unusable)?;
+            let mut plan = on_build(&tonight, &build).map_err(unusable)?;
             plan.execution.fail_fast = self.header.settings.fails_fast(&plan);
             let role = if is_fixed { Role::Probe { name: saved.label() } } else { step.role };
             return Ok(Test::of_plan(saved.label(), Step::new(role, target), plan));

@@ -1,8 +1,8 @@
 //! Keeps the folder of nights within the settings' `disk-limit`.
 //!
 //! Old nights lose the files of their runs and their archives, the oldest first. Only what a night's
-//! journal names is touched. Its summaries stay, and so do the evidence of each open bug and the
-//! files that a user has added or edited.
+//! journal names is touched. Its summaries stay, and so do the evidence of each bug that is not
+//! fixed, excused or not, and the files that a user has added or edited.
 
 use super::{
     bugs::Bugs,
@@ -47,7 +47,7 @@ pub fn enforce(root: &Path, tonight: Option<&Path>, bugs: &Bugs, bytes_max: u64)
     (used > bytes_max).then(|| {
         format!(
             "the nights take {} MiB, which is over disk-limit: tonight's files, the summaries, the \
-             evidence of open bugs and your own files are left{}",
+             evidence of unfixed bugs and your own files are left{}",
             used.div_ceil(1 << 20),
             copies.concat()
         )
@@ -107,10 +107,10 @@ fn is_older(file: &Metadata, other: &Metadata) -> bool {
     file.modified().ok() <= other.modified().ok() && placed(file) <= placed(other)
 }
 
-/// Returns the archives of the open bugs.
+/// Returns the last archive and that of the reproducer, for each bug that is not fixed.
 fn evidence(root: &Path, bugs: &Bugs) -> BTreeSet<PathBuf> {
     let mut all = BTreeSet::new();
-    for bug in bugs.0.values().filter(|bug| bug.is_open()) {
+    for bug in bugs.0.values().filter(|bug| bug.fixed().is_none()) {
         all.extend(bug.shown.evidence.iter().map(|it| root.join(&it.night).join(&it.archive)));
         for triage in bug.reproducer.iter().flat_map(|reproducer| &reproducer.triage) {
             let archive = triage.result.reproducer.iter().map(|report| &report.archive);

@@ -5,7 +5,7 @@
 //! last few, however many there are.
 
 use super::{
-    bugs::{BugView, OnTarget},
+    bugs::{BugView, KnownBuilds, OnTarget},
     journal::{NightHeader, NightJournal},
     matrix::Tried,
     nights::{JOURNAL, newest_first},
@@ -15,8 +15,12 @@ use super::{
 };
 use crate::ledger::{Build, Record, Role, RunOutcome, SelfTested, StepReason};
 use histories::Shard;
+use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, path::Path};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
 /// The number of earlier nightly runs that are read and shown.
 pub const RECENT_NIGHTS: usize = 30;
@@ -34,17 +38,22 @@ pub struct PastNight {
     pub is_over: bool,
     pub outcome: RunOutcome,
     pub settings: NightSettings,
+    pub server_settings: Vec<Vec<ServerSetting>>,
     pub rows: Vec<Record>,
     pub bugs: Vec<BugView>,
+    /// The keys of the bugs that it has triaged.
+    pub triaged: BTreeSet<String>,
     /// That of the nights before it, if its summary has one.
     pub history: Option<TestHistory>,
 }
 
-/// The tests of some nights, by label.
+/// The tests of some nights, by label, and the builds that they had.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct TestHistory {
     nights: usize,
     tests: BTreeMap<String, TestRuns>,
+    #[serde(default)]
+    pub builds: KnownBuilds,
 }
 
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
@@ -95,7 +104,7 @@ impl PastNight {
         };
         let rows = journal.rows_so_far();
         let outcome = rows.iter().map(|it| it.outcome).fold(RunOutcome::Unknown, Ord::max);
-        let NightHeader { began, seed, shard, settings, .. } = journal.header;
+        let NightHeader { began, seed, shard, settings, server_settings, .. } = journal.header;
         let name = name_of(folder);
         Some(Self {
             name,
@@ -104,6 +113,7 @@ impl PastNight {
             shard,
             outcome,
             settings,
+            server_settings,
             rows,
             ..stored.unwrap_or_default()
         })
@@ -114,6 +124,7 @@ impl PastNight {
         let mut header = NightHeader::now(self.seed, self.settings.clone());
         header.began.clone_from(&self.began);
         header.shard = self.shard;
+        header.server_settings.clone_from(&self.server_settings);
         header
     }
 
@@ -139,6 +150,7 @@ pub struct Earlier {
 impl TestHistory {
     fn add(&mut self, night: &PastNight) {
         self.nights = self.nights.saturating_add(1);
+        self.builds.add_runs(&night.rows);
         let is_test =
             |row: &&Record| row.kind.is_run() && !matches!(row.step.role, Role::Triage { .. });
         for row in night.rows.iter().filter(is_test) {
@@ -159,7 +171,14 @@ impl Earlier {
     pub fn of(nights: &[PastNight]) -> Self {
         let last = nights.iter().rposition(|night| night.history.is_some());
         let mut history = last.and_then(|place| nights[place].history.clone()).unwrap_or_default();
-        for night in &nights[last.unwrap_or_default()..] {
+        let (summed_up, later) = nights.split_at(last.unwrap_or_default());
+        // Earlier releases did not hand the builds on.
+        if history.builds.is_empty() {
+            for night in summed_up {
+                history.builds.add_runs(&night.rows);
+            }
+        }
+        for night in later {
             history.add(night);
         }
         let tried = history.tests.iter().filter(|(_, test)| test.runs > 0);

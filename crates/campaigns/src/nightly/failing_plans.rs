@@ -95,7 +95,7 @@ impl FailingPlans {
         plan: &Path,
         kept: Kept,
     ) -> Result<Option<String>, CampaignError> {
-        if row.outcome < RunOutcome::Invalid {
+        if row.outcome < RunOutcome::Invalid && !row.shows_declared_bug() {
             return Ok(None);
         }
         match self.all().into_iter().find(|saved| saved.label() == row.label) {

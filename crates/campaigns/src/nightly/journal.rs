@@ -3,8 +3,8 @@
 //!
 //! `journal.jsonl` in the night's directory, format version 1: a header line
 //! `{"format":"jepsen-tikv night","version":1,"tool-version":…,"seed":…,"began":…,"settings":{…}}`
-//! (with `"shard":"I/N"` if it is one of several, and the checksums of named `"files"`), then
-//! a line for each step: `{"begun":LABEL}`,
+//! (with `"shard":"I/N"` if it is one of several, the checksums of named `"files"`, and the
+//! `"server-settings"` of each target), then a line for each step: `{"begun":LABEL}`,
 //! `{"ended":ROW}` ([`Record`]), at last `{"over":TIME}`. Until a run has ended,
 //! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The triage
 //! of a bug ends with `{"triaged":RESULT}` ([`super::triage::Triaged`]). The header
@@ -20,6 +20,7 @@ use crate::{
     ledger::{Builds, Policy, Record, RunOutcome, Tolerated},
 };
 use histories::Shard;
+use plan::config::ServerSetting;
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -60,6 +61,9 @@ pub struct NightHeader {
     /// The files that they name, as they were at the beginning.
     #[serde(default, skip_serializing_if = "NamedFiles::is_empty")]
     pub files: NamedFiles,
+    /// The user's server settings of each target, unless none has any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub server_settings: Vec<Vec<ServerSetting>>,
     /// The part of the night that this machine has.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
@@ -92,6 +96,7 @@ impl NightHeader {
             began,
             settings: settings.hidden(),
             files: NamedFiles::default(),
+            server_settings: Vec::new(),
             shard,
             fixed: Vec::new(),
             proven: Vec::new(),
@@ -103,6 +108,11 @@ impl NightHeader {
     /// Returns a text that only this nightly run or shard has.
     pub(crate) fn identity(&self) -> String {
         format!("{} {} {}", self.began, self.seed, self.shard)
+    }
+
+    /// Returns the user's server settings of the target with this number.
+    pub(crate) fn settings_of(&self, number: usize) -> Vec<ServerSetting> {
+        self.server_settings.get(number).cloned().unwrap_or_default()
     }
 
     /// Returns what fails a run.

@@ -1,12 +1,15 @@
 //! Known issues in a night: which findings they excuse, and how often each was shown.
 
-use super::settings::NightSettings;
+use super::{
+    bugs::{Bug, Bugs},
+    settings::NightSettings,
+};
 pub(super) use crate::known::{KnownIssue, track_record};
 use crate::{
     known::{mark_own, marked},
-    ledger::{Record, RunOutcome, Step, StepReason},
+    ledger::{Record, Role, RunOutcome, Step, StepReason},
 };
-use findings::Finding;
+use findings::{Finding, Kind};
 use judge::Verdict;
 use plan::Plan;
 use run_directory::{
@@ -15,7 +18,7 @@ use run_directory::{
 };
 use serde::{Deserialize, Serialize};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
 };
 
@@ -27,13 +30,28 @@ const IDENTITIES: &str = "known-issues.json";
 pub struct Issues {
     declared: Vec<KnownIssue>,
     identities: PathBuf,
+    /// The identities under which the bugs of each issue show.
+    of_bugs: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Issues {
     /// The issues of these settings, for the nights in a folder.
     pub fn of(settings: &NightSettings, nights: &Path) -> Self {
         let (declared, identities) = (settings.known_issues.clone(), nights.join(IDENTITIES));
-        Self { declared, identities }
+        Self { declared, identities, of_bugs: BTreeMap::new() }
+    }
+
+    /// Lets each issue excuse its bug in that bug's triage and reproducer. Shrinking may have removed
+    /// the fault or the client that the issue names.
+    #[must_use]
+    pub fn with_bugs(mut self, bugs: &Bugs) -> Self {
+        for Bug { shown, symptoms, .. } in bugs.0.values() {
+            if let Some(own) = &shown.found.covers {
+                let all = self.of_bugs.entry(shown.found.identity.clone()).or_default();
+                all.extend(symptoms.keys().chain([own]).cloned());
+            }
+        }
+        self
     }
 
     /// Returns the findings of a step, each with the issue that excuses it.
@@ -44,7 +62,25 @@ impl Issues {
         if let Some(issue) = declared.filter(|it| !it.has_marks()) {
             self.mark_own(&mut findings, issue);
         }
+        if let Some(issue) = declared
+            && matches!(step.role, Role::Triage { .. } | Role::EarlierFailure { .. })
+        {
+            self.mark_repeated(&mut findings, &issue.name);
+        }
         findings
+    }
+
+    fn mark_repeated(&self, findings: &mut [Finding], issue: &str) {
+        let Some(identities) = self.of_bugs.get(issue) else { return };
+        // One bug gives several anomalies of transactions.
+        let anomaly = Kind::Isolation.id();
+        let has_anomaly = identities.iter().any(|own| own.split('/').next() == Some(&anomaly));
+        for finding in findings.iter_mut().filter(|finding| finding.is_new_failure()) {
+            let identity = finding.cause.as_ref().unwrap_or(&finding.identity);
+            if identities.contains(identity) || has_anomaly && finding.kind == Kind::Isolation {
+                finding.excuse_as(issue, "this plan repeats its bug");
+            }
+        }
     }
 
     fn mark_own(&self, findings: &mut [Finding], issue: &KnownIssue) {
@@ -157,6 +193,31 @@ mod tests {
             };
             assert_eq!(outcome(bug.name), RunOutcome::Invalid, "{}", bug.name);
             assert!(outcome("another") <= RunOutcome::Known, "{}", bug.name);
+        }
+    }
+
+    #[test]
+    fn an_issue_excuses_its_own_bug_in_a_plan_that_has_lost_its_fault() {
+        let text = "[[known-issues]]\nname = 'ours'\nfinding = 'old-value'\nfault = 'pause-one'";
+        let mut bug = Bug::default();
+        bug.shown.found.identity = "ours".into();
+        bug.shown.found.covers = Some(Finding::new(Kind::OldValue, "", "").identity);
+        let issues = Issues::of(&NightSettings::parse(text).expect("settings"), Path::new(""))
+            .with_bugs(&Bugs([("key".into(), bug)].into()));
+        let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
+        let issue = || Some("ours".to_owned());
+        for (role, kind, is_excused) in [
+            (Role::Triage { issue: issue() }, Kind::OldValue, true),
+            (Role::EarlierFailure { issue: issue() }, Kind::OldValue, true),
+            (Role::EarlierFailure { issue: issue() }, Kind::PhantomValue, false),
+            (Role::EarlierFailure { issue: None }, Kind::OldValue, false),
+            (Role::StandardTest, Kind::OldValue, false),
+        ] {
+            let mut judged = Verdict::of_nothing("");
+            judged.findings = vec![Finding::new(kind, "", "")];
+            let step = Step::from(role);
+            let findings = issues.marked(&step, &plan, &judged);
+            assert_eq!(findings[0].known.is_some(), is_excused, "{step:?} {kind:?}");
         }
     }
 

@@ -69,7 +69,7 @@ pub fn tests(
 fn runs_due(bug: &Bug, target: &OnTarget, build: &TestedBuild) -> u32 {
     let has_passed = target.passed_on.as_ref().is_some_and(|passed| build.is_same(passed));
     match bug.passes_needed(target) {
-        _ if target.fixed.is_some() || !build.is_later_than(&target.reproduced_on) => 0,
+        _ if target.fixed.is_some() || !target.reproduced_before(build) => 0,
         Some(needed) if target.passes > 0 => needed.saturating_sub(target.passes),
         _ => (!has_passed).into(),
     }

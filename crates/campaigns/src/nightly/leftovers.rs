@@ -56,7 +56,8 @@ impl Salvage<'_> {
 /// Gives each failure of a nightly run that has stopped its final row, plan and archive.
 pub fn record_failures(results: &mut Results) -> Result<(), CampaignError> {
     let (night, header) = (results.folder.clone(), results.journal.header.clone());
-    let known = &Issues::of(&header.settings, night.parent().unwrap_or(&night));
+    let known = Issues::of(&header.settings, night.parent().unwrap_or(&night));
+    let known = &known.with_bugs(&results.store.bugs);
     let salvage = Salvage { header: &header, known, codes: results.codes, is_hurried: false };
     let evidence = Evidence::of(&night, &results.journal);
     for begun in results.journal.open.clone().into_values() {

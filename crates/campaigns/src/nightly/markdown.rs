@@ -167,6 +167,7 @@ fn failures(summary: &Summary, text: &mut String) {
 pub fn known_state(bug: &BugView) -> &'static str {
     match bug.state {
         State::New => "first seen",
+        State::Fixed if bug.found.is_declared() => "fixed, so remove it from the known issues",
         State::Fixed => "fixed, so it fails the job if it comes back",
         _ => "seen before",
     }
@@ -194,9 +195,12 @@ pub fn issue(card: &Card<'_>, summary: &Summary) -> String {
     text
 }
 
-fn bug(Card { lines, command, related, row, .. }: &Card<'_>, text: &mut String) {
+fn bug(Card { lines, files, command, related, row, .. }: &Card<'_>, text: &mut String) {
     for Line { label, text: sentence } in lines {
         let _ = writeln!(text, "- {label}: {}", inline(sentence));
+    }
+    for file in files {
+        let _ = writeln!(text, "- files: {}", inline(file));
     }
     next_steps(command.as_deref().unwrap_or_default(), *row, text);
     if let Some(command) = related.as_ref().map(|it| literal(it, Place::Block)) {

@@ -8,7 +8,7 @@
 //! the shard's folder.
 
 use super::{
-    bugs::{Bugs, Observation},
+    bugs::{BugStore, Observation},
     disk_limit,
     earlier::{Earlier, name_of},
     failing_plans::FailingPlans,
@@ -142,7 +142,7 @@ pub(super) fn merged(
     stored.past.retain(|past| nights.path().join(&past.name).join(JOURNAL).is_file());
     matrix.least_tried_first(journal.header.seed, &Earlier::of(&stored.past).tried);
     adopt_triage(&mut counted, &night);
-    count_bugs(&mut stored.store.bugs, &counted, &name_of(&night));
+    count_bugs(&mut stored.store, &counted, &name_of(&night));
     let journals: Vec<&NightJournal> = counted.iter().map(|shard| &shard.journal).collect();
     for label in journals.iter().flat_map(|journal| &journal.interrupted) {
         journal.begun(label)?;
@@ -173,7 +173,8 @@ pub(super) fn merged(
 
 /// Removes the plans of the shards' failures that a reproducer has replaced.
 fn remove_replaced_plans(results: &Results, failing: &FailingPlans) {
-    let failed = results.journal.rows.iter().filter(|row| row.outcome == RunOutcome::Invalid);
+    let shows_bug = |row: &&Record| row.outcome == RunOutcome::Invalid || row.shows_declared_bug();
+    let failed = results.journal.rows.iter().filter(shows_bug);
     for name in failed.filter_map(|row| row.saved.as_ref()) {
         if results.store.bugs.of_plan(name).next().is_none() {
             failing.remove(name);
@@ -183,18 +184,18 @@ fn remove_replaced_plans(results: &Results, failing: &FailingPlans) {
 
 /// Counts every run before any triage, so that no shard proves a fix on a build on which another
 /// has shown the bug. Of two new reproducers the first stays, so finished searches come first.
-fn count_bugs(bugs: &mut Bugs, shards: &[ShardNight], night: &str) {
+fn count_bugs(store: &mut BugStore, shards: &[ShardNight], night: &str) {
     let mut journals = Vec::new();
     for ShardNight { journal, merged_into, .. } in shards {
         for earlier in merged_into {
-            bugs.rename_night(earlier, night);
+            store.bugs.rename_night(earlier, night);
         }
-        bugs.count(Observation::of_runs(&journal.header, &journal.rows, night));
+        store.count(Observation::of_runs(&journal.header, &journal.rows, night));
         journals.push(journal);
     }
     journals.sort_by_key(|journal| journal.triaged.iter().filter(|it| !it.finished).count());
     for journal in journals {
-        bugs.count(journal.observations(&[], night));
+        store.count(journal.observations(&[], night));
     }
 }
 
@@ -249,7 +250,9 @@ fn keep_plan(
 ) -> Option<String> {
     let run = row.run.as_ref().and_then(|run| folders::inside(from, run));
     let plan = run.map_or_default(|run| run.join("plan.json"));
-    complain(failing.of_run(row, &plan, retention.add(row))).flatten()
+    let mut kept = retention.add(row);
+    kept.is_repeated |= row.shows_declared_bug() && row.saved.is_some();
+    complain(failing.of_run(row, &plan, kept)).flatten()
 }
 
 /// Copies the archive of a shard's run, and changes the row so that it names only that copy.

@@ -194,6 +194,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
         disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);
     }
     let mut header = args.header(seed);
+    header.server_settings = targets.server_settings();
     header.proven = known_bugs::proven(&stored.store.bugs, &targets);
     let tonight = || builds(args, &matrix, &targets, read);
     let mut results = start::begin(args, &nights, header, stored, tonight)?;
@@ -230,7 +231,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let executor = Executor { policy: header.policy(), ..Executor::new(attempts) };
     let steps = Steps {
         evidence: Evidence::of(&results.folder, &results.journal),
-        known: known::Issues::of(&header.settings, nights.path()),
+        known: known::Issues::of(&header.settings, nights.path()).with_bugs(&results.store.bugs),
         children: attempts.children(),
         exit_codes: args.exit_codes,
         runs_dir: args.runs_dir.clone(),
@@ -320,7 +321,9 @@ fn list(
     (mut matrix, targets): (Matrix, &Targets),
     read: ReadPlan<'_>,
 ) -> Result<CommandEnd, CampaignError> {
-    let Stored { past, store, .. } = &Stored::read(&args.out)?;
+    let mut stored = Stored::read(&args.out)?;
+    stored.store.bugs.keep_declared(&args.settings.known_issues);
+    let Stored { past, store, .. } = &stored;
     let (bugs, failing) = (&store.bugs, &FailingPlans::of(&args.out));
     let earlier = Earlier::of(past);
     arrange(&mut matrix, header, &earlier);

@@ -74,7 +74,7 @@ impl Stored {
     pub fn read(folder: &Path) -> Result<Self, CampaignError> {
         let (past, damaged) = PastNight::recent(folder, None);
         let store = BugStore::read(folder, &past)?;
-        let notes = [damaged, foreign_in(folder), store.damaged.clone()].concat();
+        let notes = [damaged, foreign_in(folder), store.notes.clone()].concat();
         Ok(Self { past, store, notes })
     }
 }
@@ -140,11 +140,33 @@ impl Nights {
         Ok(())
     }
 
-    /// Returns the last night, if it was interrupted.
+    /// Returns the night that began last in this folder, or else the newest one, if it was
+    /// interrupted. They differ if a cache was unpacked here, or if a clock was wrong.
     pub fn interrupted(&self) -> Result<Option<(PathBuf, NightJournal)>, CampaignError> {
-        let Some(last) = newest_first(&self.path).next() else { return Ok(None) };
-        let journal = NightJournal::open(&last.join(JOURNAL))?;
-        Ok(journal.filter(|it| it.over.is_none()).map(|it| (last, it)))
+        let latest = std::fs::canonicalize(latest::follow(&self.path.join("latest"))).ok();
+        let own = latest.and_then(|latest| {
+            newest_first(&self.path).find(|night| night.file_name() == latest.file_name())
+        });
+        let mut candidates = Vec::from_iter(own.into_iter().chain(self.newest_until_now()));
+        candidates.dedup();
+        for night in candidates {
+            let journal = NightJournal::open(&night.join(JOURNAL))?;
+            if let Some(journal) = journal.filter(|journal| journal.over.is_none()) {
+                return Ok(Some((night, journal)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns true if another night has begun since this one.
+    pub fn has_later_than(&self, night: &Path) -> bool {
+        self.newest_until_now().is_some_and(|newest| newest.as_path() > night)
+    }
+
+    fn newest_until_now(&self) -> Option<PathBuf> {
+        let now = name_of_now();
+        let is_in_future = |name: String| name.len() == now.len() && name > now;
+        newest_first(&self.path).find(|night| !is_in_future(name_of(night)))
     }
 
     /// Points `latest` at a night.
@@ -154,16 +176,19 @@ impl Nights {
     }
 
     /// Creates a new night.
-    #[expect(clippy::disallowed_methods, reason = "the date names the directory")]
     pub fn begin(&self, header: NightHeader) -> Result<(PathBuf, NightJournal), CampaignError> {
-        let name = jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ").to_string();
-        let night = self.path.join(&name);
+        let night = self.path.join(name_of_now());
         let cannot = |error: std::io::Error| CampaignError::File("create", night.clone(), error);
         std::fs::create_dir_all(&night).map_err(cannot)?;
         self.make_latest(&night)?;
         let journal = NightJournal::create(&night.join(JOURNAL), header)?;
         Ok((night, journal))
     }
+}
+
+#[expect(clippy::disallowed_methods, reason = "the date names the directory")]
+fn name_of_now() -> String {
+    jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ").to_string()
 }
 
 #[cfg(test)]
@@ -202,6 +227,31 @@ mod tests {
         assert!(nights.interrupted().expect("readable").is_none());
         std::fs::write(directory.path().join("latest").join(JOURNAL), "{\"form").expect("cut");
         assert!(nights.interrupted().expect("readable").is_none(), "it had not begun");
+    }
+
+    #[test]
+    fn no_finished_night_hides_an_interrupted_one() {
+        let header = || NightHeader::now(7, NightSettings::default());
+        for (killed, finished, has_link, is_superseded) in [
+            ("20000101T000000.000Z", "29990101T000000.000Z", true, false),
+            ("20000101T000000.000Z", "29990101T000000.000Z", false, false),
+            ("29990101T000000.000Z", "20000101T000000.000Z", true, false),
+            ("20000101T000000.000Z", "20000102T000000.000Z", true, true),
+        ] {
+            let directory = tempfile::tempdir().expect("a directory");
+            let nights = Nights::open(directory.path()).expect("opened");
+            let [_, mut journal] = [killed, finished].map(|name| {
+                let night = nights.path().join(name);
+                std::fs::create_dir(&night).expect("created");
+                NightJournal::create(&night.join(JOURNAL), header()).expect("begun")
+            });
+            journal.is_over().expect("noted");
+            if has_link {
+                nights.make_latest(Path::new(killed)).expect("linked");
+            }
+            let (found, _) = nights.interrupted().expect("readable").expect(killed);
+            assert_eq!((&*name_of(&found), nights.has_later_than(&found)), (killed, is_superseded));
+        }
     }
 
     #[test]

@@ -16,7 +16,7 @@ pub fn untested(results: &Results) -> Vec<Record> {
     let mut all = Vec::new();
     for saved in FailingPlans::of(folder.parent().unwrap_or(folder)).all() {
         let is_bug = !saved.is_of_error() || bugs.of_plan(&saved.name).next().is_some();
-        if !is_bug || bugs.are_fixed(&saved.name) {
+        if !is_bug || bugs.are_fixed_or_declared(&saved.name) {
             continue;
         }
         let label = saved.label();

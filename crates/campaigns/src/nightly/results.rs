@@ -8,6 +8,7 @@ use super::{
     bugs::{BugStore, BugView, Card, Observation, State},
     disk_limit,
     earlier::{PastNight, name_of},
+    failing_plans::FailingPlans,
     folders,
     journal::NightJournal,
     junit, markdown,
@@ -71,10 +72,25 @@ impl Results {
 
     /// Records the result of a step, and returns it as it counts.
     pub fn ended(&mut self, row: Record) -> Result<Record, CampaignError> {
-        let row = believed(row, trusted(&self.journal.rows));
+        let mut row = believed(row, trusted(&self.journal.rows));
+        if row.saved.is_none() {
+            row.saved = self.save_plan_of_declared_bug(&row)?;
+        }
         self.journal.ended(row.clone())?;
         self.count_bugs()?;
         self.write().map(|_| row)
+    }
+
+    /// A declared bug may show in many runs of every night, so only one of their plans is saved.
+    fn save_plan_of_declared_bug(&self, row: &Record) -> Result<Option<String>, CampaignError> {
+        let mut declared = row.findings.iter().filter(|found| found.is_declared());
+        if declared.all(|found| self.store.bugs.have_plan_for(found)) {
+            return Ok(None);
+        }
+        let run = row.run.as_ref().and_then(|run| folders::inside(&self.folder, run));
+        let plan = run.map(|run| run.join("plan.json")).filter(|plan| plan.is_file());
+        let failing = FailingPlans::of(self.folder.parent().unwrap_or(&self.folder));
+        plan.map(|plan| failing.keep(&plan, &row.plan_name(), row.outcome)).transpose()
     }
 
     /// Records the result of a bug's triage, and returns it with what follows for the bug.
@@ -94,9 +110,7 @@ impl Results {
     /// Brings the records up to date with the journal. A merge has counted its shards instead.
     pub fn count_bugs(&mut self) -> Result<(), CampaignError> {
         if !self.journal.header.merged {
-            self.store
-                .bugs
-                .count(self.journal.observations(&self.journal.rows, &name_of(&self.folder)));
+            self.store.count(self.journal.observations(&self.journal.rows, &name_of(&self.folder)));
         }
         self.store.save()
     }
@@ -127,7 +141,7 @@ impl Results {
         // Those of an interrupted try may no longer be true.
         folders::remove_issues(&self.folder);
         // A fix is written again, in case the workflow has missed the night that proved it.
-        let is_own = |bug: &&BugView| !bug.found.known || bug.found.covers.is_some();
+        let is_own = |bug: &&BugView| !bug.found.known || bug.found.is_declared();
         for bug in summary.bugs.iter().filter(is_own).filter(|bug| bug.state != State::NotSeen) {
             let card = Card::of(bug, summary, Path::new(""));
             let file = folders::issue(&self.folder, &bug.key)?;

@@ -2,7 +2,7 @@
 
 use crate::{
     agenda::{Ended, Test},
-    ledger::{Record, Role, RunOutcome, actions_of},
+    ledger::{Found, Record, Role, RunOutcome, actions_of},
 };
 use plan::{Plan, config::hidden_words};
 use run_directory::RunDirectory;
@@ -94,6 +94,11 @@ impl Record {
             worked_ms: self.measured.map(|it| (it.under_test_s * 1e3) as u64),
             gain: self.gain(),
         }
+    }
+
+    /// Returns true if it showed a bug that the user has declared as a known issue.
+    pub(crate) fn shows_declared_bug(&self) -> bool {
+        self.findings.iter().any(Found::is_declared)
     }
 
     /// Returns the name under which the run's plan is kept if it fails.

@@ -33,7 +33,12 @@ pub fn begin(
     let files = NamedFiles::of(&args.settings)?;
     let mut note = None;
     if let Some((folder, journal)) = stopped {
-        if !args.fresh {
+        let mut obstacle = if args.fresh {
+            Some("--fresh was passed")
+        } else {
+            nights.has_later_than(&folder).then_some("a later one has begun since")
+        };
+        if obstacle.is_none() {
             reject_other_settings(args, &journal.header, &shown(&folder))?;
         }
         let mut results = Results::new(folder, journal, stored, args.exit_codes);
@@ -41,9 +46,12 @@ pub fn begin(
         let cut_short = results.journal.interrupted.clone();
         let recorded = leftovers::record_failures(&mut results);
         text::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
-        let why_not = if args.fresh || results.journal.header.merged {
+        if results.journal.header.merged {
+            obstacle.get_or_insert("it is a merge of shards");
+        }
+        let why_not = if let Some(obstacle) = obstacle {
             text::complain(recorded);
-            Some(if args.fresh { "--fresh was passed" } else { "it is a merge of shards" }.into())
+            Some(obstacle.into())
         } else {
             recorded?;
             match results.journal.header.files.change_in(&files) {
@@ -105,10 +113,15 @@ fn change_of_build(
     if has_own_programs && journal.has_unidentified_runs() {
         return Ok(Some("an earlier release did not record which builds it tested".into()));
     }
-    let changed = recorded.change_in(&tonight).map(|it| format!("a build has changed: {it}"));
-    Ok(changed.or_else(|| {
-        Some(format!("it cannot be told whether {} is the same", recorded.absent_from(&tonight)?))
-    }))
+    if let Some(change) = recorded.change_in(&tonight) {
+        return Ok(Some(format!("a build has changed: {change}")));
+    }
+    let mut builds = journal.rows.iter().flat_map(|row| &row.builds);
+    if let Some(libraries) = builds.find(|build| build.program == Program::Libraries) {
+        return Ok(Some(format!("the {} may have changed", libraries.name())));
+    }
+    let absent = recorded.absent_from(&tonight);
+    Ok(absent.map(|name| format!("it cannot be told whether {name} is the same")))
 }
 
 fn resumed(mut results: Results) -> Results {
@@ -153,4 +166,42 @@ fn abandoned(results: &Results, why: &str) -> String {
         "the interrupted nightly run {} is not resumed, because {why}{failures}",
         shown(&results.folder)
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        ledger::{Build, Record},
+        nightly::{NightSettings, bugs::tests::passed},
+    };
+
+    #[test]
+    fn runs_with_other_settings_or_with_a_clients_libraries_are_not_resumed() {
+        let part = |program, sha256: &str| Build {
+            of: "a".into(),
+            program,
+            sha256: sha256.into(),
+            ..Build::default()
+        };
+        for (program, tonight, expected) in [
+            (Program::Client, "1", None),
+            (Program::Libraries, "1", Some("the libraries of client a may have changed")),
+            (
+                Program::Settings,
+                "",
+                Some(
+                    "a build has changed: server configuration of a was first SHA-256 1, and then none",
+                ),
+            ),
+        ] {
+            let folder = tempfile::tempdir().expect("a directory");
+            let header = NightHeader::now(7, NightSettings::default());
+            let mut journal =
+                NightJournal::create(&folder.path().join("j"), header).expect("begun");
+            journal.ended(Record { builds: vec![part(program, "1")], ..passed() }).expect("noted");
+            let why_not = change_of_build(&journal, || Ok(Builds::of([&part(program, tonight)])));
+            assert_eq!(why_not.expect("compared").as_deref(), expected);
+        }
+    }
 }

@@ -25,6 +25,7 @@ use crate::{
 use histories::Shard;
 use judge::{RunVerdict, coverage::Sometimes};
 use liveness::Spread;
+use plan::config::ServerSetting;
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -62,6 +63,9 @@ pub struct Summary {
     pub trusted: bool,
     /// The night's settings.
     pub settings: NightSettings,
+    /// The user's server settings of each target, unless none has any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    server_settings: Vec<Vec<ServerSetting>>,
     /// The part of the night that this is.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
@@ -189,6 +193,7 @@ impl Summary {
             exit_code: codes.of(end),
             trusted: self_tests::trusted(&journal.rows),
             settings: header.settings.clone(),
+            server_settings: header.server_settings.clone(),
             shard: header.shard,
             rows,
             findings: Vec::new(),
@@ -217,7 +222,7 @@ impl Summary {
     }
 
     /// The records lack the failures of the runs that have not ended.
-    fn add_bugs(&mut self, Results { journal, store, past, .. }: &Results) {
+    fn add_bugs(&mut self, Results { folder, journal, store, past, .. }: &Results) {
         let mut bugs = Cow::Borrowed(&store.bugs);
         if journal.open.values().any(|row| !row.findings.is_empty()) {
             bugs.to_mut().count(journal.observations(&journal.rows_so_far(), &self.name));
@@ -225,6 +230,9 @@ impl Summary {
         self.findings = found::dated(&self.tally.bugs, &bugs, &self.name);
         let left_out;
         (self.bugs, left_out) = bugs.views(&self.tonight(past));
+        for bug in self.bugs.iter_mut().filter(|bug| bug.state == State::NotSeen) {
+            bug.find_files(folder.parent().unwrap_or(folder), &self.rows);
+        }
         if left_out > 0 {
             self.notes.push(format!(
                 "{left_out} more open bugs did not show; failing-plans/bugs has them"
@@ -259,7 +267,20 @@ impl Summary {
             row.requests = Vec::new();
         }
         let (name, is_over, history) = (name_of(folder), self.over.is_some(), self.test_history);
-        PastNight { name, began, seed, shard, is_over, outcome, settings, rows, bugs, history }
+        PastNight {
+            name,
+            began,
+            seed,
+            shard,
+            is_over,
+            outcome,
+            settings,
+            server_settings: self.server_settings,
+            rows,
+            bugs,
+            triaged: self.triage.into_iter().map(|result| result.key).collect(),
+            history,
+        }
     }
 
     /// Reads the summary of a night, if it has one of this version.
@@ -304,7 +325,9 @@ impl Summary {
         if parts.is_empty() {
             parts.push("no new bug".into());
         }
-        parts.extend((count(State::Fixed) > 0).then(|| format!("{} fixed", count(State::Fixed))));
+        let declared = known.iter().filter(|bug| bug.found.is_declared());
+        let fixed = count(State::Fixed) + declared.filter(|bug| bug.state == State::Fixed).count();
+        parts.extend((fixed > 0).then(|| format!("{fixed} fixed")));
         let known = known.iter().filter(|bug| bug.state.has_shown()).count();
         parts.extend((known > 0).then(|| counted(known, "known bug")));
         let warnings = self.warnings(Path::new("")).0.len();

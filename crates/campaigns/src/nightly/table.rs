@@ -81,7 +81,7 @@ impl Page {
         self.lines.extend(lines.map(|(label, line)| format!("{label:<9}{line}")));
     }
 
-    fn bug(&mut self, Card { bug, lines, command, related, row }: &Card<'_>, night: &Path) {
+    fn bug(&mut self, Card { bug, lines, files, command, related, row }: &Card<'_>, night: &Path) {
         let word = bug.state.word();
         let is_urgent = matches!(bug.state, State::New | State::Back);
         self.text(&if is_urgent { word.to_uppercase() } else { word.into() }, &bug.found.title);
@@ -90,6 +90,9 @@ impl Page {
         }
         if let Some(archive) = row.and_then(|it| it.archive.as_ref()) {
             self.text("files", &night.join(archive).display().to_string());
+        }
+        for file in files {
+            self.text("files", file);
         }
         let issue = folders::issue_path(night, &bug.key);
         if issue.is_file() {

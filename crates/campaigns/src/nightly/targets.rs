@@ -7,7 +7,9 @@ use super::{
     settings::NightSettings,
 };
 use crate::{agenda::Test, ledger::Build};
-use plan::config::{Config, DefectSpec, TargetConfig, UserCommand, flag_values, hidden_line};
+use plan::config::{
+    Config, DefectSpec, ServerSetting, TargetConfig, UserCommand, flag_values, hidden_line,
+};
 use serde::{Deserialize, Serialize};
 use targets::preflight::survey::surveyed;
 
@@ -115,7 +117,36 @@ impl Targets {
 
     /// Returns the builds with which a test would begin now.
     pub fn builds(&self, test: &Test) -> Vec<Build> {
-        Build::all_of(&test.cell.plan.config, &self.subject(test))
+        let target = self.all.iter().find(|target| target.name == test.step.target);
+        let number = target.map(|target| target.number);
+        self.builds_on(number, &test.cell.plan.config, &self.subject(test))
+    }
+
+    /// Returns the programs of a configuration, its client's libraries, and the user's settings of
+    /// the target with this number. `name` is the name of its servers.
+    pub fn builds_on(&self, number: Option<usize>, config: &Config, name: &str) -> Vec<Build> {
+        let mut all = Build::all_of(config, name);
+        all.extend(Build::of_client_libraries(config));
+        if let (Some(number), TargetConfig::Binaries(_)) = (number, &config.target) {
+            let target = self.all.iter().find(|target| target.number == number);
+            let name = target.map_or(name, |target| &target.name);
+            all.push(Build::of_settings(self.settings_of(number), name));
+        }
+        all
+    }
+
+    /// Returns the user's server settings of the target with this number.
+    pub fn settings_of(&self, number: usize) -> &[ServerSetting] {
+        let target = self.all.iter().find(|target| target.number == number);
+        target.map_or(&[], |target| target.config.settings())
+    }
+
+    /// Returns those of each target, or nothing if none has any.
+    pub fn server_settings(&self) -> Vec<Vec<ServerSetting>> {
+        if self.all.iter().all(|target| target.config.settings().is_empty()) {
+            return Vec::new();
+        }
+        (0..self.texts.len()).map(|number| self.settings_of(number).to_vec()).collect()
     }
 
     /// Names the servers of a test. Flags on another axis can replace those of its target.
@@ -142,7 +173,7 @@ impl Targets {
         let of_target = |target: &Target| {
             let config = Config { target: target.config.clone(), ..Config::default() };
             let origin = Origin { targets: self.texts.clone(), number: target.number };
-            (origin, TestedBuild::of(&Build::all_of(&config, ""), ""))
+            (origin, TestedBuild::of(&self.builds_on(Some(target.number), &config, ""), ""))
         };
         self.all.iter().map(of_target).collect()
     }

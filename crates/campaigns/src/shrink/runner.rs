@@ -4,7 +4,7 @@ use super::{deadline::Deadline, odds::Counts};
 use crate::{
     CampaignError,
     attempts::{
-        Attempt, Attempts, Sought, Streak,
+        Attempt, Attempts, OtherSettings, Sought, Streak,
         held::{HeldCluster, Reuse},
         on_build,
     },
@@ -30,6 +30,8 @@ pub struct Runner {
     pub earlier: EarlierRounds,
     /// The build on which plans run, if it is not the one that they name.
     pub build: Option<Config>,
+    /// How the user's server settings on that build differ from those in the plans.
+    pub(crate) settings: OtherSettings,
     pub observer: Option<Box<dyn AttemptObserver>>,
     pub effort: Effort,
     /// The attempts that could not be executed.
@@ -94,6 +96,7 @@ impl Runner {
             deadline,
             earlier: EarlierRounds::default(),
             build: None,
+            settings: OtherSettings::default(),
             observer: None,
             effort: Effort::default(),
             not_executed: Streak::default(),
@@ -108,7 +111,7 @@ impl Runner {
     /// Returns a plan as it runs.
     pub(crate) fn on_its_build(&self, plan: &Plan) -> Result<Plan, CampaignError> {
         let Some(build) = &self.build else { return Ok(plan.clone()) };
-        on_build(plan, build).map_err(CampaignError::Unsuited)
+        on_build(&self.settings.applied_to(plan.clone()), build).map_err(CampaignError::Unsuited)
     }
 
     /// Returns the time of an attempt that passes, with its earlier rounds.

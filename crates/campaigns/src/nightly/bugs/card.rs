@@ -23,7 +23,9 @@ const SENTENCE_MAX: usize = 270;
 pub struct Card<'a> {
     pub bug: &'a BugView,
     pub lines: Vec<Line>,
-    /// The best command that shows it from tonight's files, and that of a related episode.
+    /// The archives of earlier nights, if tonight has not shown it.
+    pub files: Vec<String>,
+    /// The best command that shows it, and that of a related episode.
     pub command: Option<String>,
     pub related: Option<String>,
     /// The most informative run that showed it tonight.
@@ -38,10 +40,12 @@ impl<'a> Card<'a> {
         let reproduced = bug.triage.as_ref().filter(|triage| triage.night == summary.name);
         let reproduced = reproduced.map(|triage| &triage.result);
         let of_row = row.map(|row| row.reproducer(night)).filter(|command| !command.is_empty());
+        let command = reproduced.and_then(|result| result.command(night)).or(of_row);
         let mut card = Self {
             bug,
             lines: Vec::new(),
-            command: reproduced.and_then(|result| result.command(night)).or(of_row),
+            files: bug.files(night),
+            command: command.or_else(|| bug.command_of_earlier_night(night)),
             related: reproduced.and_then(|result| result.episode_command(night)),
             row,
         };

@@ -2,13 +2,18 @@
 //!
 //! The journal of a nightly run gives `observation`s. This module finds the bug to which each belongs,
 //! `record` returns the next state of that bug, and `store` keeps it. All reports are made from a
-//! `view` of the records. Only `store` touches files.
+//! `view` of the records. Only `store`, its `catch_up` and the `links` of a view touch files.
 //!
 //! A crash is known by its signature. Wrong data is known only by its kind, so a failure counts as
 //! the bug of that kind until its reproducer has stopped failing and another plan fails instead.
 
 mod build;
 mod card;
+mod catch_up;
+#[cfg(test)]
+mod folder_model_tests;
+mod known_builds;
+mod links;
 #[cfg(test)]
 mod model_tests;
 mod observation;
@@ -16,17 +21,19 @@ mod record;
 mod store;
 #[cfg(test)]
 pub mod tests;
+mod version;
 mod view;
 
 pub use build::TestedBuild;
 pub use card::Card;
+pub use known_builds::{KnownBuilds, distinct_builds};
 pub use observation::Observation;
 pub use record::{Bug, Moment, OnTarget, Reproduced, Reproducer, Shown};
 pub use store::BugStore;
 pub use view::{BugView, State, Tonight};
 
 use super::{targets::Origin, triage::Triaged};
-use crate::known::KnownIssue;
+use crate::{known::KnownIssue, ledger::Found};
 use observation::{Event, Sighting};
 use run_directory::file_name;
 use std::collections::BTreeMap;
@@ -68,15 +75,31 @@ impl Bugs {
         self.of_plan(name).map(|bug| bug.fixed().is_some()).min().unwrap_or(false)
     }
 
+    /// Returns true if a saved plan has shown bugs, and none of them would fail the job.
+    pub fn are_fixed_or_declared(&self, name: &str) -> bool {
+        let is_settled = |bug: &Bug| bug.fixed().is_some() || bug.shown.found.is_declared();
+        self.of_plan(name).map(is_settled).min().unwrap_or(false)
+    }
+
+    /// Returns true if a saved plan repeats the bug of a declared failure.
+    pub fn have_plan_for(&self, found: &Found) -> bool {
+        let names = [&*found.identity, found.undeclared_identity()];
+        self.0
+            .values()
+            .any(|bug| !bug.plans.is_empty() && names.contains(&&*bug.shown.found.identity))
+    }
+
     /// Lets the bugs count again that a user had declared as known issues, and no longer does.
     pub fn keep_declared(&mut self, issues: &[KnownIssue]) {
         for bug in self.0.values_mut() {
-            let found = &mut bug.shown.found;
-            if issues.iter().all(|issue| issue.name != found.identity)
-                && let Some(identity) = found.covers.take()
-            {
-                found.identity = identity;
-                found.known = false;
+            let reproduced = bug.reproducer.as_mut().map(|own| &mut own.shown.found);
+            for found in reproduced.into_iter().chain([&mut bug.shown.found]) {
+                if issues.iter().all(|issue| issue.name != found.identity)
+                    && let Some(identity) = found.covers.take()
+                {
+                    found.identity = identity;
+                    found.known = false;
+                }
             }
         }
     }
@@ -84,6 +107,9 @@ impl Bugs {
     /// Lets the facts of one night count for another, which has replaced it.
     pub fn rename_night(&mut self, old: &str, new: &str) {
         for bug in self.0.values_mut() {
+            if bug.counted.iter().any(|(night, _)| night == old) {
+                bug.sources_of(new);
+            }
             let mut names = vec![&mut bug.first.night, &mut bug.shown.last.night];
             names.extend(&mut bug.returned);
             names.extend(bug.shown.evidence.as_mut().map(|evidence| &mut evidence.night));
@@ -150,19 +176,21 @@ impl Bugs {
         let found = &sighting.found;
         let fit = |bug: &Bug| {
             let own = &bug.shown.found;
-            let is_exact = own.has_identity_of(found);
+            let has_name = own.has_identity_of(found);
             let is_declared_now = !own.known
                 && found.covers.as_ref() == Some(&own.identity)
                 && bug.shown.last.night != observation.at.night;
+            // One issue can cover several bugs, and each keeps its record.
+            let is_exact = has_name && own.covers == found.covers || is_declared_now;
             let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
             let is_symptom = bug.symptoms.contains_key(&found.identity)
                 || bug.is_open() && own.is_anomaly() && found.is_anomaly();
-            let is_candidate =
-                is_exact || is_declared_now || is_symptom && has_trigger && !found.known;
+            let is_candidate = is_exact || has_name || is_symptom && has_trigger && !found.known;
             let is_stale = bug.is_stale_on(&observation.origin);
             let is_own_plan = sighting.repeats.as_ref() == Some(&bug.key);
             is_candidate.then_some((
                 is_exact,
+                has_name,
                 is_own_plan,
                 bug.fixed().is_none(),
                 !is_stale,
@@ -175,7 +203,8 @@ impl Bugs {
 
     /// Returns the key of the bug that last showed with an identity.
     fn key_of(&self, identity: &str, origin: &Origin) -> Option<String> {
-        let alike = self.on_kind(origin).filter(|bug| bug.shown.found.identity == identity);
+        let alike =
+            self.on_kind(origin).filter(|bug| bug.shown.found.undeclared_identity() == identity);
         alike.max_by_key(|bug| &bug.shown.last.began).map(|bug| bug.key.clone())
     }
 

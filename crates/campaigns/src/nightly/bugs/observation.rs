@@ -1,12 +1,16 @@
 //! [`Observation`]: what one run or one triage has shown about one bug. In: a nightly run. Pure.
 
-use super::{Moment, TestedBuild};
+use super::{KnownBuilds, Moment, TestedBuild};
 use crate::{
     known::Reproducer,
     ledger::{Found, Record, Role, RunOutcome},
     nightly::{journal::NightHeader, targets::Origin, triage::Triaged},
 };
-use std::collections::{BTreeMap, BTreeSet};
+use plan::config::ServerSetting;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// A run has far fewer bugs, so each gets a number of its own.
 const BUGS_PER_RUN_MAX: u64 = 1_000;
@@ -20,6 +24,10 @@ pub struct Observation {
     pub at: Moment,
     pub(crate) origin: Origin,
     pub build: TestedBuild,
+    /// The user's server settings of that build.
+    pub settings: Vec<ServerSetting>,
+    /// The builds of the nights before.
+    pub known: Arc<KnownBuilds>,
     pub event: Event,
 }
 
@@ -61,11 +69,14 @@ impl Observation {
         for (place, row) in (0..).zip(rows).filter(|(_, row)| row.kind.is_run()) {
             for (number, event) in (place * BUGS_PER_RUN_MAX..).zip(events(row)) {
                 let build = TestedBuild::name(&row.builds, &row.defects);
+                let origin = Origin::named(&header.settings, &row.step.target);
                 all.push(Self {
                     source: format!("runs of {}", header.identity()),
                     number,
                     at: Moment { night: night.into(), began: header.began.clone(), build },
-                    origin: Origin::named(&header.settings, &row.step.target),
+                    settings: header.settings_of(origin.number),
+                    known: Arc::default(),
+                    origin,
                     build: TestedBuild::of(&row.builds, &row.defects),
                     event,
                 });
@@ -77,14 +88,23 @@ impl Observation {
     /// Returns what a triage has shown.
     pub(crate) fn of_triage(header: &NightHeader, result: &Triaged, night: &str) -> Self {
         let began = header.began.clone();
+        let origin = Origin::named(&header.settings, &result.target);
         Self {
             source: format!("triage of {}", header.identity()),
             number: result.number,
             at: Moment { night: night.into(), began, build: result.build.clone() },
-            origin: Origin::named(&header.settings, &result.target),
+            settings: header.settings_of(origin.number),
+            known: Arc::default(),
+            origin,
             build: result.tested.clone(),
             event: Event::Triaged(Box::new(result.clone())),
         }
+    }
+
+    /// Places it after the nights that have tested these builds.
+    #[must_use]
+    pub(crate) fn after(self, known: &Arc<KnownBuilds>) -> Self {
+        Self { known: Arc::clone(known), ..self }
     }
 }
 
@@ -109,7 +129,7 @@ fn events(row: &Record) -> Vec<Event> {
             beside: others.map(|other| (other.identity.clone(), other.title.clone())).collect(),
             actions: row.actions.clone(),
             archive: row.archive.clone(),
-            plan: if found.known { None } else { row.saved.clone() },
+            plan: if found.known && !found.is_declared() { None } else { row.saved.clone() },
             repeats: if is_repeated { row.saved.clone() } else { None },
             issue: row.step.reproduces().map(Into::into),
             is_registered_plan: registered == Some(&found.identity),

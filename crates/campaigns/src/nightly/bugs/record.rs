@@ -4,11 +4,11 @@
 //!
 //! - The key never changes, and a reproducer is replaced only by a plan that has failed since.
 //! - Any sign of the bug on a target ends the proof of a fix there.
-//! - Only passes on builds that are later than all which showed the bug count towards a fix.
+//! - Only passes on builds that came after all which showed the bug count towards a fix.
 //! - A run without a verdict changes nothing.
 
 use super::{
-    TestedBuild,
+    KnownBuilds, TestedBuild,
     observation::{Event, Observation, Sighting},
 };
 use crate::{
@@ -23,6 +23,7 @@ use explain::{
     Trigger,
     bug::{Diagnosis, Failures, Shrunk},
 };
+use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -48,10 +49,12 @@ pub struct Bug {
     /// The other names of its failure, and the other bugs of its runs: titles by identity.
     pub symptoms: BTreeMap<String, String>,
     pub beside: BTreeMap<String, String>,
-    /// The known issue that its first run was started to show.
+    /// The known issue that its first run was started to show, or under which its reproducer was found.
     pub issue: Option<String>,
     /// The names of the saved plans that repeat it. Without one, it is no longer looked for.
     pub plans: BTreeSet<String>,
+    /// Each list of the user's server settings with which it has shown. Its plans have one of them.
+    pub settings: Vec<Vec<ServerSetting>>,
     pub search: Option<Search>,
     pub reproducer: Option<Reproducer>,
     /// The targets that have shown it.
@@ -128,6 +131,8 @@ pub struct OnTarget {
     /// The builds that showed the bug, and those of them on which its reproducer failed.
     pub(crate) shown_on: VecDeque<TestedBuild>,
     pub(crate) reproduced_on: VecDeque<TestedBuild>,
+    /// The other builds that the folder knew by then. Earlier releases did not store them.
+    pub(crate) earlier: Option<KnownBuilds>,
     /// The last build on which it passed.
     pub passed_on: Option<TestedBuild>,
     /// The passes of the reproducer on later builds than those on which it failed.
@@ -164,15 +169,21 @@ impl Bug {
 
     /// Remembers an observation, so that it does not count again.
     pub fn note_counted(&mut self, Observation { source, number, at, .. }: &Observation) {
-        if self.counted.back().is_none_or(|(night, _)| *night != at.night) {
-            self.counted.push_back((at.night.clone(), BTreeMap::new()));
-        }
-        if self.counted.len() > COUNTED_NIGHTS_MAX {
-            self.counted.pop_front();
-        }
-        if let Some((_, sources)) = self.counted.back_mut() {
-            sources.insert(source.clone(), *number);
-        }
+        self.sources_of(&at.night).insert(source.clone(), *number);
+    }
+
+    /// Returns what it has counted of a night, which from now on is among the counted ones.
+    pub(crate) fn sources_of(&mut self, night: &str) -> &mut BTreeMap<String, u64> {
+        let known = self.counted.iter().position(|(name, _)| name == night);
+        let place = known.unwrap_or_else(|| {
+            if self.counted.len() >= COUNTED_NIGHTS_MAX {
+                self.counted.pop_front();
+            }
+            let place = self.counted.partition_point(|(name, _)| **name < *night);
+            self.counted.insert(place, (night.into(), BTreeMap::new()));
+            place
+        });
+        &mut self.counted[place].1
     }
 
     /// Returns the last proof of a fix, if every target has one.
@@ -184,6 +195,17 @@ impl Bug {
     /// Returns true if it is neither fixed nor excused.
     pub(crate) fn is_open(&self) -> bool {
         !self.shown.found.known && self.fixed().is_none()
+    }
+
+    /// Returns true if its plans run and its triage goes on: it is open, or would be if the user had
+    /// not declared it.
+    pub(crate) fn is_followed(&self) -> bool {
+        self.is_open() || self.shown.found.is_declared() && self.fixed().is_none()
+    }
+
+    /// Returns the user's known issue that excuses it.
+    pub(crate) fn declared_as(&self) -> Option<String> {
+        self.shown.found.is_declared().then(|| self.shown.found.identity.clone())
     }
 
     /// Returns true if a failure has its identity, or is one of its symptoms.
@@ -251,9 +273,9 @@ impl Bug {
     /// fix, and on one that has the bug they show that another plan is needed.
     pub(crate) fn passes_wanted(&self, origin: &Origin, build: &TestedBuild) -> u32 {
         let wanted = self.on(origin).and_then(|target| {
-            if build.is_later_than(&target.shown_on) {
+            if target.showed_before(build) {
                 Some(self.passes_needed(target)?.saturating_sub(target.passes))
-            } else if build.is_later_than(&target.reproduced_on) {
+            } else if target.reproduced_before(build) {
                 self.passes_until_stale(target)
             } else {
                 None
@@ -266,8 +288,7 @@ impl Bug {
     pub(crate) fn needs_new_plan(&self, origin: &Origin, result: &Triaged) -> bool {
         self.on(origin).is_some_and(|target| match self.passes_until_stale(target) {
             Some(passes) => {
-                result.rechecked.valid >= passes
-                    && result.tested.is_later_than(&target.reproduced_on)
+                result.rechecked.valid >= passes && target.reproduced_before(&result.tested)
             }
             None => result.rechecked.valid > 0,
         })
@@ -303,7 +324,9 @@ impl Bug {
         }
         let failures = shown.failures.since(&self.shown.failures);
         let shown = Shown { previous: None, nights: 1, runs, failures, ..shown };
-        Self { key, first: at.clone(), shown, plans, issue: self.issue.clone(), ..Self::default() }
+        let issue = self.issue.clone();
+        let settings = self.settings.clone();
+        Self { key, first: at.clone(), shown, issue, plans, settings, ..Self::default() }
     }
 
     fn place_of(&self, target: &Origin) -> Option<usize> {
@@ -316,6 +339,7 @@ impl Bug {
         if self.fixed().is_some_and(|proof| proof.on.night != at.night) {
             self.returned = Some(at.night.clone());
         }
+        self.note_settings(&observation.settings);
         let shown = &mut self.shown;
         if shown.nights == 0 {
             self.first = at.clone();
@@ -333,6 +357,7 @@ impl Bug {
         });
         let target = &mut self.targets[place];
         target.origin = origin.clone();
+        target.note_earlier(build, &observation.known);
         remember(&mut target.shown_on, build.clone());
         target.passes = 0;
         // The passes that proved a fix say nothing about the build that has the bug again.
@@ -340,6 +365,18 @@ impl Bug {
             target.streak = 0;
         }
         target
+    }
+
+    fn note_settings(&mut self, settings: &[ServerSetting]) {
+        // An earlier release may have stored its plans with any settings.
+        if self.settings.is_empty() && self.shown.nights > 0 {
+            self.settings.push(Vec::new());
+        }
+        if !self.settings.iter().any(|known| known == settings) {
+            // The first list stays, because the oldest plan has it.
+            self.settings.truncate(REMEMBERED_MAX - 1);
+            self.settings.push(settings.to_vec());
+        }
     }
 
     fn add_sighting(&mut self, sighting: &Sighting, observation: &Observation) {
@@ -427,11 +464,11 @@ impl Bug {
 
     fn add_passes(&mut self, place: usize, passes: u32, at: &Moment, build: &TestedBuild) {
         let target = &mut self.targets[place];
-        if passes == 0 || !build.is_later_than(&target.reproduced_on) {
+        if passes == 0 || !target.reproduced_before(build) {
             return;
         }
         target.streak = target.streak.saturating_add(passes);
-        if !build.is_later_than(&target.shown_on) {
+        if !target.showed_before(build) {
             return;
         }
         target.passes = target.passes.saturating_add(passes);
@@ -466,6 +503,7 @@ impl Bug {
             }
             self.reproducer =
                 Some(Reproducer { plan: Some(plan.clone()), ..Reproducer::default() });
+            self.issue = self.declared_as().or(self.issue.take());
             for target in &mut self.targets {
                 target.reproduced_on.clear();
                 target.streak = 0;

@@ -4,11 +4,15 @@
 //! Format version 1: an object with `format` ("jepsen-tikv bug"), `version` and `bug` ([`Bug`]).
 //! The files may be somebody else's, so they choose no program and no path.
 
-use super::{Bug, Bugs};
+use super::{Bug, Bugs, KnownBuilds, Observation, catch_up};
 use crate::{
     CampaignError,
     journal::Kind,
-    nightly::{earlier::PastNight, failing_plans::FailingPlans, folders, migrate},
+    nightly::{
+        earlier::{Earlier, PastNight},
+        failing_plans::FailingPlans,
+        folders, migrate,
+    },
 };
 use run_directory::{
     file_name,
@@ -20,6 +24,7 @@ use std::{
     collections::BTreeSet,
     fs,
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 const FORMAT: &str = "jepsen-tikv bug";
@@ -34,8 +39,10 @@ pub struct BugStore {
     pub bugs: Bugs,
     /// The records as their files have them.
     stored: Bugs,
-    /// A sentence about each file that could not be read.
-    pub damaged: Vec<String>,
+    /// The builds of the nights so far.
+    known: Arc<KnownBuilds>,
+    /// A sentence about each file that could not be read, or was out of date.
+    pub notes: Vec<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -46,10 +53,12 @@ struct File {
 }
 
 impl BugStore {
-    /// Reads the records, and restores from the last nights those that are missing. It writes nothing.
+    /// Reads the records, and restores from the last nights those that are missing or behind. It
+    /// writes nothing.
     pub fn read(nights: &Path, past: &[PastNight]) -> Result<Self, CampaignError> {
         let failing = FailingPlans::of(nights);
-        let mut store = Self { nights: Some(nights.to_owned()), ..Self::default() };
+        let known = Arc::new(Earlier::of(past).history.builds);
+        let mut store = Self { nights: Some(nights.to_owned()), known, ..Self::default() };
         let folder = folders::inside(failing.path(), FOLDER);
         for entry in folder.into_iter().flat_map(fs::read_dir).flatten().flatten() {
             let path = entry.path();
@@ -57,16 +66,18 @@ impl BugStore {
                 store.stored.0.insert(bug.key.clone(), bug);
             } else if path.extension().is_some_and(|extension| extension == "json") {
                 let name = entry.file_name();
-                store.damaged.push(format!("the record {} is damaged or foreign", name.display()));
+                store.notes.push(format!("the record {} is damaged or foreign", name.display()));
             }
         }
-        store.damaged.sort();
+        store.notes.sort();
         // A user gives up on a bug by deleting its saved plans.
         let saved: BTreeSet<String> = failing.all().into_iter().map(|plan| plan.name).collect();
         for bug in store.stored.0.values_mut() {
             bug.plans.retain(|name| saved.contains(name));
         }
         store.bugs = store.stored.clone();
+        migrate::add_earlier_builds(&mut store.bugs, past);
+        store.catch_up(nights, past, &saved);
         migrate::restore_bugs(&mut store.bugs, nights, past);
         for (key, bug) in &mut store.bugs.0 {
             if bug.plan().is_some() && !bug.plans.is_empty() && !store.stored.0.contains_key(key) {
@@ -75,6 +86,27 @@ impl BugStore {
             }
         }
         Ok(store)
+    }
+
+    fn catch_up(&mut self, nights: &Path, past: &[PastNight], saved: &BTreeSet<String>) {
+        let behind = catch_up::all(&mut self.bugs, nights, past);
+        for (key, bug) in self.bugs.0.iter_mut().filter(|(key, _)| behind.contains(*key)) {
+            // Only a new reproducer can be saved again from a journal.
+            let is_new = self.stored.0.get(key).is_none_or(|old| old.plan() != bug.plan());
+            bug.plans.retain(|name| saved.contains(name) || is_new && name == key);
+        }
+        if !behind.is_empty() {
+            self.notes.push(format!(
+                "{} in failing-plans/bugs lacked some of this folder's nightly runs, as after \
+                 restoring an older cache; these have now been counted",
+                text::words::counted(behind.len(), "record")
+            ));
+        }
+    }
+
+    /// Counts those observations of a night after the stored ones that no record has counted yet.
+    pub fn count(&mut self, observations: Vec<Observation>) {
+        self.bugs.count(observations.into_iter().map(|own| own.after(&self.known)));
     }
 
     /// Writes the records that have changed. A reproducer replaces its bug's other saved plans.

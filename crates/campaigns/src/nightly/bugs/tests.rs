@@ -5,6 +5,7 @@ use crate::{
     ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason},
     nightly::{
         NightSettings,
+        earlier::name_of,
         journal::{self, NightHeader},
         nights::{Nights, Stored},
         results::Results,
@@ -34,7 +35,15 @@ pub fn failed(identity: &str) -> Record {
     }
 }
 
-fn passed() -> Record {
+/// A run that showed a failure which the known issue of this name excuses.
+pub fn declared(issue: &str, identity: &str) -> Record {
+    let mut row = Record { outcome: RunOutcome::Known, ..failed(issue) };
+    row.findings[0].known = true;
+    row.findings[0].covers = Some(identity.into());
+    row
+}
+
+pub fn passed() -> Record {
     row("good", StepReason::Matrix, RunOutcome::Valid, Some(0))
 }
 
@@ -103,7 +112,7 @@ impl Folder {
         if let Some((triage, bug)) = triage.zip(results.store.bugs.0.values().next()) {
             let result = triage(Triaged {
                 key: bug.key.clone(),
-                identity: bug.shown.found.identity.clone(),
+                identity: bug.shown.found.undeclared_identity().into(),
                 target: "embedded-1".into(),
                 tested: TestedBuild::of(std::slice::from_ref(&self.build), ""),
                 rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
@@ -225,18 +234,124 @@ fn another_anomaly_is_the_same_bug_only_in_a_run_with_its_trigger() {
 #[test]
 fn a_bug_that_is_declared_as_an_issue_keeps_its_record() {
     let mut folder = Folder::with_bug("a");
-    let found =
-        Found { known: true, covers: Some("a".into()), ..failed("ours").findings.remove(0) };
-    folder.night(vec![Record {
-        findings: vec![found],
-        outcome: RunOutcome::Known,
-        ..failed("ours")
-    }]);
+    folder.night(vec![declared("ours", "a")]);
     let bugs = folder.bugs().0;
     assert!(bugs.len() == 1 && bugs[&stem("a")].shown.found.known, "{bugs:?}");
     let mut undeclared = folder.bugs();
     undeclared.keep_declared(&[]);
     assert!(undeclared.0.values().all(|bug| bug.is_open() && bug.shown.found.identity == "a"));
+    let state = folder.on("8.5.7", "b").states(&[], Some(&passes(15)));
+    assert_eq!(state, format!("{} fixed", stem("a")));
+}
+
+#[test]
+fn a_bug_that_was_declared_before_it_showed_gets_one_saved_plan() {
+    let mut folder = Folder::new();
+    let mut results = folder.night(Vec::new());
+    for label in ["first", "second"] {
+        let run = results.folder.join(label);
+        fs::create_dir(&run).expect("created");
+        fs::write(run.join("plan.json"), label).expect("written");
+        let row = Record { label: label.into(), run: Some(label.into()), ..declared("ours", "a") };
+        results.ended(row).expect("noted");
+    }
+    let bug = &folder.bugs().0[&stem("ours")];
+    assert!(bug.is_followed() && bug.plans.iter().eq(["first-7"]), "{bug:?}");
+}
+
+#[test]
+fn a_build_from_before_the_bug_proves_no_fix_even_if_it_is_compiled_again() {
+    let mut folder = Folder::new();
+    folder.on("8.5.7", "monday").night(Vec::new());
+    folder.on("8.5.7", "tuesday").states(&["a"], Some(&|it| with_plan(it, "first", ALWAYS)));
+    let record = folder.path().join(format!("failing-plans/bugs/{}.json", stem("a")));
+    for (sha256, is_of_earlier_release) in [("", false), ("again", false), ("", true)] {
+        if is_of_earlier_release {
+            let text = fs::read_to_string(&record).expect("a record");
+            fs::write(&record, text.replace("\"earlier\"", "\"unknown\"")).expect("written");
+        }
+        folder.on("8.5.7", "monday").build.sha256 = sha256.into();
+        let state = folder.states(&[], Some(&passes(15)));
+        assert!(state.contains("was tested before the bug showed"), "{state}");
+    }
+    // A patch that is not committed changes only the file.
+    folder.on("8.5.7", "tuesday").build.sha256 = "patched".into();
+    assert_eq!(folder.states(&[], Some(&passes(15))), "a fixed");
+
+    assert_eq!(folder.on("8.5.7", "friday").states(&["a"], None), "a back");
+    folder.on("8.5.7", "tuesday").build.sha256 = "patched".into();
+    assert!(folder.states(&[], Some(&passes(15))).starts_with("a not seen"));
+}
+
+#[test]
+fn an_older_record_does_not_undo_a_return() {
+    for has_later_night in [false, true] {
+        let mut folder = Folder::with_bug("a");
+        assert_eq!(folder.on("8.5.8", "b").states(&[], Some(&passes(15))), "a fixed");
+        let record = folder.path().join(format!("failing-plans/bugs/{}.json", stem("a")));
+        let mut cached = folder.bugs();
+        assert_eq!(folder.on("8.5.9", "c").states(&["a"], None), "a back");
+        let mut bug = cached.0.remove(&stem("a")).expect("a record");
+        if has_later_night {
+            bug.sources_of(&name_of(&folder.night(Vec::new()).folder));
+        }
+        let file = serde_json::json!({"format": "jepsen-tikv bug", "version": 1, "bug": bug});
+        fs::write(record, file.to_string()).expect("written");
+        let state = folder.states(&[], None);
+        assert!(state.starts_with("a not seen: this very build"), "{state}");
+        assert_eq!(folder.bugs().0[&stem("a")].shown.runs, 2);
+    }
+}
+
+#[test]
+fn a_reproducer_that_a_cache_lacks_is_restored_from_its_journal() {
+    let mut folder = Folder::with_bug("a");
+    folder.night(vec![failed("crash/b")]);
+    let plan = folder.path().join(format!("failing-plans/{}.plan.json", stem("a")));
+    fs::remove_file(&plan).expect("removed");
+    fs::remove_file(folder.path().join(format!("failing-plans/bugs/{}.json", stem("a"))))
+        .expect("removed");
+    folder.night(Vec::new());
+    assert_eq!(folder.bugs().0[&stem("a")].plan().expect("a reproducer").id, "first");
+
+    fs::remove_file(&plan).expect("it was saved again");
+    folder.night(Vec::new());
+    assert!(!plan.exists(), "the user has given up on it");
+}
+
+#[test]
+fn a_bug_that_was_not_seen_leads_to_its_archives_or_else_to_its_saved_plan() {
+    let mut folder = Folder::new();
+    let with_archive = |result| {
+        let mut result = with_plan(result, "first", ALWAYS);
+        result.reproducer.as_mut().expect("a reproducer").archive = "failing/small.zip".into();
+        Triaged { replay_flags: vec!["--fail-fast".into()], ..result }
+    };
+    folder.states(&["a"], Some(&with_archive));
+    let first = folder.bugs().0[&stem("a")].first.night.clone();
+    let archives = folder.path().join(&first).join("failing");
+    fs::create_dir(&archives).expect("created");
+    for name in ["small.zip", "a.zip"] {
+        fs::write(archives.join(name), "").expect("written");
+    }
+    let mut links = || {
+        let summary = Summary::of(&folder.night(Vec::new()));
+        let card = Card::of(&summary.bugs[0], &summary, Path::new("nights/tonight"));
+        let text = [card.files, Vec::from_iter(card.command)].concat().join("\n");
+        text.replace(&first, "FIRST").replace(&stem("a"), "KEY")
+    };
+    assert_eq!(
+        links(),
+        "nights/FIRST/failing/small.zip\nnights/FIRST/failing/a.zip\n\
+         jepsen-tikv replay nights/FIRST/failing/small.zip --fail-fast"
+    );
+    fs::remove_dir_all(archives).expect("removed");
+    assert_eq!(
+        links(),
+        "failing/small.zip in the results of the nightly run FIRST\n\
+         failing/a.zip in the results of the nightly run FIRST\n\
+         jepsen-tikv replay nights/failing-plans/KEY.plan.json --fail-fast"
+    );
 }
 
 #[test]

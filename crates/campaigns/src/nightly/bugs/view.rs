@@ -3,6 +3,7 @@
 
 use super::{
     Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild,
+    links::Links,
     record::{Evidence, Fixed},
 };
 use crate::{
@@ -51,6 +52,10 @@ pub struct BugView {
     pub last_labels: Vec<String>,
     pub evidence: Option<Evidence>,
     pub triage: Option<Reproduced>,
+    pub plans: BTreeSet<String>,
+    /// Its files in the folder of nights, if it did not show.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub links: Option<Links>,
     /// The runs of its reproducer on builds that had the bug.
     pub rate: Option<Runs>,
     pub fixed: Option<Fixed>,
@@ -110,7 +115,7 @@ impl Bugs {
         let is_listed = |bug: &&Bug| {
             let night = news_in(bug).night;
             let is_recent = night == tonight.name || tonight.recent.contains(&*night);
-            is_recent || bug.is_open() && !bug.plans.is_empty()
+            is_recent || bug.is_followed() && !bug.plans.is_empty()
         };
         let (news, mut quiet): (Vec<_>, Vec<_>) =
             self.0.values().filter(is_listed).partition(|bug| news_in(bug).night == tonight.name);
@@ -157,6 +162,8 @@ impl Tonight<'_> {
             last_labels: shown.last_labels,
             evidence: shown.evidence,
             triage: bug.reproducer.as_ref().and_then(|reproducer| reproducer.triage.clone()),
+            plans: bug.plans.clone(),
+            links: None,
             rate: bug.reproducer.as_ref().map(|reproducer| reproducer.runs),
             fixed: bug.fixed().cloned(),
             unproven,
@@ -196,10 +203,7 @@ impl Tonight<'_> {
     }
 
     fn unproven(&self, bug: &Bug) -> Vec<String> {
-        if bug.shown.found.covers.is_some() {
-            return vec!["to have a fix proved, remove it from the known issues".into()];
-        }
-        if bug.shown.found.known {
+        if bug.shown.found.known && !bug.shown.found.is_declared() {
             let has_rate = bug.targets.iter().all(|target| bug.passes_needed(target).is_some());
             let why = "no plan has always shown it here; once you have fixed it, pass --fixed";
             return Vec::from_iter((!has_rate).then(|| why.into()));
@@ -238,6 +242,11 @@ impl Tonight<'_> {
             if !build.is_later_than(&target.shown_on) {
                 return format!(
                     "a later version has shown it, so this one cannot prove a fix; test that version or a higher one, or, {give_up}"
+                );
+            }
+            if !target.showed_before(&build) {
+                return format!(
+                    "this build, or a part of it, was tested before the bug showed, so it cannot prove a fix; test a later one, or, {give_up}"
                 );
             }
         }

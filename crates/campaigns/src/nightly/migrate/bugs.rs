@@ -1,70 +1,109 @@
 //! Makes records of the bugs that only summaries have: those of earlier releases, and those whose
-//! files were lost. A bug keeps the key that its last summary gave it.
+//! files were lost. A bug keeps the key that the last summary which lists it gave it.
 
-use super::AGAIN;
+use super::{
+    AGAIN, add_earlier_builds,
+    reproducers::{add_case, add_listed},
+};
 use crate::{
-    earlier_rounds::{EarlierRounds, SMALLEST_PLAN},
     ledger::{Found, Record, RunOutcome},
     nightly::{
-        bugs::{Bug, BugView, Bugs, Observation, Reproducer, Shown, stem},
-        earlier::PastNight,
+        bugs::{Bug, BugView, Bugs, Observation, Shown},
+        earlier::{Earlier, PastNight},
         failing_plans::FailingPlans,
-        folders,
-        triage::{Search, StoredPlan},
     },
-    shrink::Wanted,
-    statistics::Runs,
 };
 use findings::Kind;
-use plan::Plan;
-use run_directory::plain_file::{self, SMALL_BYTES_MAX};
-use serde::Deserialize;
-use std::{collections::BTreeSet, path::Path};
-
-/// `failing-plans/triage/STEM/case.json`, version 1. The folder goes on as that of the bug's search.
-#[derive(Deserialize)]
-#[serde(rename_all = "kebab-case")]
-struct Case {
-    wanted: Wanted,
-    saved: Vec<String>,
-    has_reproducer: bool,
-    #[serde(default)]
-    runs: Runs,
-    is_searched: bool,
-    is_finished: bool,
-}
+use run_directory::file_name;
+use std::{collections::BTreeSet, path::Path, sync::Arc};
 
 /// Adds the missing records, and counts the nights that no summary with bugs has counted.
 pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {
     let saved: BTreeSet<_> = FailingPlans::of(nights).all().into_iter().map(|it| it.name).collect();
+    let recorded: BTreeSet<String> = bugs.0.keys().cloned().collect();
+    let listed = last_listings(past);
     let listing = past.iter().rposition(|night| night.history.is_some() || !night.bugs.is_empty());
-    if let Some(place) = listing {
-        let night = &past[place];
-        let missing: Vec<_> =
-            night.bugs.iter().filter(|it| !bugs.0.contains_key(&it.key)).collect();
-        for view in missing.into_iter().filter(|it| run_directory::file_name::of(&it.key) == it.key)
-        {
-            let mut bug = of_view(view, &past[..=place], &saved);
-            let is_later = |other: &BugView| {
-                other.found.is_same_bug(&view.found) && other.last.began > view.last.began
+    let end = listing.map_or(0, |place| place + 1);
+    for (place, view) in listed.iter().filter(|(_, view)| !recorded.contains(&view.key)) {
+        let mut bug = of_view(view, &past[..=*place], &saved);
+        for night in past[place + 1..end].iter().filter(|night| night.history.is_none()) {
+            bug = with_runs_of(night, bug, &saved);
+        }
+        let is_later = |other: &BugView| {
+            other.found.is_same_bug(&view.found) && other.last.began > view.last.began
+        };
+        // A user who deletes the whole folder of saved plans gives up on all bugs.
+        let is_lost = view.plans.contains(&view.key) && !recorded.is_empty();
+        if past[*place].history.is_none() && !listed.iter().any(|(_, other)| is_later(other)) {
+            add_case(&mut bug, view.triage.clone(), nights, &saved);
+        } else if saved.contains(&view.key) || is_lost {
+            add_listed(&mut bug, view, nights, past);
+        }
+        start_counting_after(&past[end - 1], &mut bug);
+        bugs.0.insert(bug.key.clone(), bug);
+    }
+    add_earlier_builds(bugs, past);
+    // A kill can come between a line of the journal and the record. A merge has counted its shards.
+    let killed = listing.filter(|place| past[*place].history.is_some() && !past[*place].is_over);
+    for (place, night) in past.iter().enumerate().skip(killed.unwrap_or(end)) {
+        let rows: Vec<_> = night.rows.iter().map(|row| with_saved_plan(row, &saved)).collect();
+        let known = Arc::new(Earlier::of(&past[..place]).history.builds);
+        let observations = Observation::of_runs(&night.header(), &rows, &night.name);
+        bugs.count(observations.into_iter().map(|own| own.after(&known)));
+    }
+    // The summary that listed a case may be gone.
+    let is_listed = |key: &String| listed.iter().any(|(_, view)| view.key == *key);
+    for bug in
+        bugs.0.values_mut().filter(|bug| !recorded.contains(&bug.key) && !is_listed(&bug.key))
+    {
+        add_case(bug, None, nights, &saved);
+    }
+}
+
+/// Returns each bug as the last night that lists it has it, with the place of that night.
+///
+/// A summary leaves out quiet bugs, and an earlier release dropped a bug once a run had shown it
+/// together with another. Only a bug that a later summary has under a new key is left out here.
+fn last_listings(past: &[PastNight]) -> Vec<(usize, &BugView)> {
+    let mut all: Vec<(usize, &BugView)> = Vec::new();
+    let mut keys = BTreeSet::new();
+    for (place, night) in past.iter().enumerate().rev() {
+        let later = all.len();
+        for view in night.bugs.iter().filter(|view| file_name::of(&view.key) == view.key) {
+            let has_new_key = || {
+                night.history.is_none()
+                    && all[..later].iter().any(|(_, other)| other.found.is_same_bug(&view.found))
             };
-            if night.history.is_none() && !night.bugs.iter().any(is_later) {
-                add_case(&mut bug, view, nights, &saved);
-            } else if saved.contains(&view.key) {
-                // The saved plan of its key is its reproducer.
-                bug.search = view.triage.as_ref().and_then(|triage| triage.result.search.clone());
-                let file = FailingPlans::of(nights).file(&view.key);
-                add_reproducer(&mut bug, view, &file, view.rate.unwrap_or_default());
+            if keys.insert(&view.key) && !has_new_key() {
+                all.push((place, view));
             }
-            bugs.0.insert(bug.key.clone(), bug);
         }
     }
-    let unlisted = &past[listing.map_or(0, |place| place + 1)..];
-    // A kill can come between a line of the journal and the record. A merge has counted its shards.
-    let killed = listing.map(|place| &past[place]).filter(|it| it.history.is_some() && !it.is_over);
-    for night in killed.into_iter().chain(unlisted) {
-        let rows: Vec<_> = night.rows.iter().map(|row| with_saved_plan(row, &saved)).collect();
-        bugs.count(Observation::of_runs(&night.header(), &rows, &night.name));
+    all
+}
+
+/// Counts the runs of a night that showed a bug which its summary does not list.
+fn with_runs_of(night: &PastNight, mut bug: Bug, saved: &BTreeSet<String>) -> Bug {
+    let mut rows: Vec<_> = night.rows.iter().map(|row| with_saved_plan(row, saved)).collect();
+    for row in &mut rows {
+        row.findings.retain(|found| found.is_same_bug(&bug.shown.found));
+    }
+    rows.retain(|row| !row.findings.is_empty());
+    for observation in Observation::of_runs(&night.header(), &rows, &night.name) {
+        bug = bug.next(&observation);
+    }
+    bug
+}
+
+/// Notes that a restored record has all up to this night, apart from the order of the builds.
+fn start_counting_after(night: &PastNight, bug: &mut Bug) {
+    bug.counted.clear();
+    bug.sources_of(&night.name);
+    if let Some(last) = Observation::of_runs(&night.header(), &night.rows, &night.name).pop() {
+        bug.note_counted(&last);
+    }
+    for target in &mut bug.targets {
+        target.earlier = None;
     }
 }
 
@@ -95,7 +134,8 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
     for target in &mut bug.targets {
         target.fixed.clone_from(&view.fixed);
     }
-    bug.plans.extend(saved.get(&view.key).cloned());
+    bug.plans
+        .extend(view.plans.iter().chain([&view.key]).filter_map(|name| saved.get(name)).cloned());
     let view = view.clone();
     // Earlier releases joined all failures that one run had shown.
     let is_other_bug = |(identity, _): &(String, String)| {
@@ -103,11 +143,6 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         found.names_cause() || view.found.names_cause() || found.has_kind(Kind::ReplicaDivergence)
     };
     let (beside, symptoms) = view.symptoms.into_iter().chain(view.beside).partition(is_other_bug);
-    if let Some(night) = past.last()
-        && let Some(last) = Observation::of_runs(&night.header(), &night.rows, &night.name).pop()
-    {
-        bug.note_counted(&last);
-    }
     Bug {
         first: view.first,
         shown: Shown {
@@ -127,39 +162,11 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
     }
 }
 
-/// Gives a bug the search and the reproducer of its case, as far as those can be read.
-fn add_case(bug: &mut Bug, view: &BugView, nights: &Path, saved: &BTreeSet<String>) -> Option<()> {
-    let name = stem(&view.found.identity);
-    let folder = folders::inside(FailingPlans::of(nights).path(), format!("triage/{name}"));
-    let folder = folder.filter(|_| !view.found.known)?;
-    let mut case: Case = plain_file::json(&folder.join("case.json"), SMALL_BYTES_MAX).ok()?;
-    let sought = &mut case.wanted.sought;
-    sought.failure = findings::migrate::failure(sought.failure.clone());
-    bug.plans.extend(case.saved.into_iter().filter(|name| saved.contains(name)));
-    let is_over = case.is_searched || case.is_finished;
-    bug.search = Some(Search { folder: name, wanted: case.wanted, is_over });
-    if case.has_reproducer {
-        add_reproducer(bug, view, &folder.join(SMALLEST_PLAN), case.runs);
-    }
-    Some(())
-}
-
-fn add_reproducer(bug: &mut Bug, view: &BugView, file: &Path, runs: Runs) -> Option<()> {
-    let plan = Plan::read(file).ok()?;
-    let earlier = EarlierRounds::read(file, &plan).ok()?;
-    let plan = Some(StoredPlan::of(&plan, &earlier, bug.search.as_ref()?).ok()?);
-    let (triage, shown) = (view.triage.clone(), bug.shown.clone());
-    bug.reproducer = Some(Reproducer { plan, runs, triage, shown });
-    for target in &mut bug.targets {
-        target.reproduced_on.clone_from(&target.shown_on);
-    }
-    Some(())
-}
-
 /// Earlier releases did not store which saved plan repeats a run.
 fn with_saved_plan(row: &Record, saved: &BTreeSet<String>) -> Record {
     let names =
         [row.saved.clone(), row.label.strip_prefix(AGAIN).map(Into::into), Some(row.plan_name())];
     let name = names.into_iter().flatten().find(|name| saved.contains(name));
-    Record { saved: name.filter(|_| row.outcome >= RunOutcome::Invalid), ..row.clone() }
+    let has_failed = row.outcome >= RunOutcome::Invalid || row.shows_declared_bug();
+    Record { saved: name.filter(|_| has_failed), ..row.clone() }
 }

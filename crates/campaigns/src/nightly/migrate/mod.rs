@@ -1,8 +1,12 @@
 //! Converts what earlier releases stored of their nightly runs. Only this module parses labels.
 
 mod bugs;
+mod earlier_builds;
+mod reproducers;
 
 pub use bugs::restore_bugs;
+pub use earlier_builds::add_earlier_builds;
+pub use reproducers::CASE;
 
 use super::{matrix::label, settings::NightSettings, summary::Summary};
 use crate::ledger::{Record, Role, RunOutcome, Skip, Skipped, Step, StepReason};

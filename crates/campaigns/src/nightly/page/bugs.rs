@@ -54,6 +54,7 @@ fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Markup {
             || row.archive.iter().any(|it| places.link(&summary.name, it).is_some())
     });
     let command = of_reproducer.or_else(|| Some(of_row?.reproducer(&own_folder)));
+    let command = command.or_else(|| bug.command_of_saved_plan(&own_folder));
     html! {
         details.bug open[is_open] {
             summary { span.(class) { (state) } " " b { (bug.found.title) } }

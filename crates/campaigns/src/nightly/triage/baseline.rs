@@ -19,6 +19,13 @@ use text::shell::shell_word;
 
 /// The most runs of one reproducer in one night.
 const RUNS_MAX: u32 = 40;
+/// The beginnings of the panics that Rust has in every profile.
+const IN_EVERY_PROFILE: [&str; 4] = [
+    "called `Option::unwrap()`",
+    "called `Result::unwrap()`",
+    "index out of bounds",
+    "internal error: entered unreachable code",
+];
 
 /// Returns the programs of a baseline, or says why it cannot be used. It is a target as in the
 /// settings, or a version as `bisect` takes it: a directory of programs, or a release for tiup.
@@ -125,9 +132,77 @@ pub fn compare(
     Ok(OnBaseline { answer, runs, reason, ..so_far })
 }
 
+/// Takes back "regression" for a panic that may be a debug assertion, if the baseline may have been
+/// compiled without those. Such an assertion can have any message.
+pub fn allowing_for_assertions(
+    result: OnBaseline,
+    tonight: &[Build],
+    panic: Option<&str>,
+) -> OnBaseline {
+    let may_be_assertion = panic
+        .is_some_and(|message| !IN_EVERY_PROFILE.iter().any(|words| message.starts_with(words)));
+    let both = Assertions::of(tonight).zip(Assertions::of(&result.builds));
+    let has_fewer = both.is_some_and(|(own, baseline)| baseline < own);
+    if result.answer != Comparison::Regression || !may_be_assertion || !has_fewer {
+        return result;
+    }
+    let reason = "the panic may be a debug assertion, which the baseline may lack; build both with \
+                  the same target of TiKV's Makefile";
+    OnBaseline { answer: Comparison::Undecided, reason: Some(reason.into()), ..result }
+}
+
+/// Whether a TiKV has debug assertions. It reports its profile only if `make` has built it.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Assertions {
+    Off,
+    Unknown,
+    On,
+}
+
+impl Assertions {
+    fn of(builds: &[Build]) -> Option<Self> {
+        Some(match &*builds.iter().find(|build| build.program == Program::Tikv)?.profile {
+            "release" | "dist_release" => Self::Off,
+            "debug" => Self::On,
+            _ => Self::Unknown,
+        })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_baseline_without_debug_assertions_cannot_clear_itself_of_one() {
+        use Comparison::{AlsoInBaseline, Regression, Undecided};
+        let tikv = |profile: &str| {
+            vec![Build { profile: profile.into(), ..Build::reported("tikv", "", "") }]
+        };
+        let assertion = Some("entries should not have been fetched");
+        let unwrap = Some("called `Option::unwrap()` on a `None` value");
+        for (tonight, baseline, panic, answer, expected) in [
+            ("debug", "dist_release", assertion, Regression, Undecided),
+            ("", "release", assertion, Regression, Undecided),
+            ("debug", "", assertion, Regression, Undecided),
+            ("debug", "debug", assertion, Regression, Regression),
+            ("", "", assertion, Regression, Regression),
+            ("release", "dist_release", assertion, Regression, Regression),
+            ("debug", "release", unwrap, Regression, Regression),
+            ("debug", "release", None, Regression, Regression),
+            ("debug", "release", assertion, AlsoInBaseline, AlsoInBaseline),
+        ] {
+            let result = OnBaseline {
+                answer,
+                runs: Runs::default(),
+                reason: None,
+                builds: tikv(baseline),
+                defects: String::new(),
+            };
+            let result = allowing_for_assertions(result, &tikv(tonight), panic);
+            assert_eq!(result.answer, expected, "{tonight} and {baseline}: {panic:?}");
+        }
+    }
 
     /// The seed stands for the servers.
     fn build(seed: u64, client: Option<&str>) -> Config {

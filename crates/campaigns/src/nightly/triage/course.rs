@@ -13,7 +13,7 @@ use crate::{
     CampaignError,
     attempts::{Attempt, Sought, held::Reuse},
     earlier_rounds::EarlierRounds,
-    ledger::Found,
+    ledger::{Build, Found},
     shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial},
     statistics::{Comparison, FAILURES, Runs},
     triggers,
@@ -120,6 +120,18 @@ impl Best {
         Some(Found::of(findings.find(|finding| self.sought.is(finding))?, judged))
     }
 
+    /// Returns the message of its failure, if that is a panic of a store.
+    fn panic_of_tikv(&self) -> Option<&str> {
+        let judged = self.evidence.as_ref()?.judged.as_ref().ok()?;
+        let own = || judged.findings.iter().filter(|finding| self.sought.is(finding));
+        let crash = judged.crashes.iter().find(|crash| {
+            let is_in_rust =
+                crash.diagnosis.location.as_ref().is_some_and(|at| at.contains(".rs:"));
+            is_in_rust && own().any(|finding| finding.detail() == Some(&crash.signature))
+        });
+        crash?.diagnosis.message.as_deref()
+    }
+
     fn keep(&mut self, failed: Option<Attempt>) {
         if let Some(earlier) = failed.and_then(|it| self.evidence.replace(it)) {
             earlier.discard();
@@ -166,7 +178,8 @@ impl Course<'_> {
         if let Some((best, search)) =
             self.best.as_ref().zip(search).filter(|(best, _)| !best.is_stored)
         {
-            self.result.plan = Some(StoredPlan::of(&best.plan, &best.earlier, &search)?);
+            let plan = self.runner.settings.applied_to(best.plan.clone());
+            self.result.plan = Some(StoredPlan::of(&plan, &best.earlier, &search)?);
         }
         self.result.finished = ended?;
         if let Some(baseline) = self.baseline.filter(|_| self.result.tries > 0) {
@@ -344,7 +357,8 @@ impl Course<'_> {
         let result = baseline::compare(self.runner, &best.plan, &best.sought, rate, so_far);
         self.runner.build = own;
         self.runner.observer = observer;
-        result
+        let tonight = self.runner.build.as_ref().map_or_default(|build| Build::all_of(build, ""));
+        Ok(baseline::allowing_for_assertions(result?, &tonight, best.panic_of_tikv()))
     }
 }
 

@@ -52,7 +52,7 @@ impl AttemptObserver for Failures {
         let night = results.folder.clone();
         let header = &results.journal.header;
         let issues = Issues::of(&header.settings, night.parent().unwrap_or(&night));
-        let findings = issues.marked(&self.first.step, plan, judged);
+        let findings = issues.with_bugs(&results.store.bugs).marked(&self.first.step, plan, judged);
         let record = Record::of(attempt, Some(plan), findings, &header.policy());
         let rows = results.journal.rows_so_far();
         if !self.is_news(&record, &rows) {

@@ -28,7 +28,8 @@ use super::{
 };
 use crate::{
     CampaignError,
-    ledger::{Build, Record, Role, Step},
+    attempts::OtherSettings,
+    ledger::{Record, Role, Step},
     shrink::{Deadline, Runner, Stop},
 };
 use course::Course;
@@ -57,7 +58,7 @@ pub struct Triage {
 impl Triage {
     pub fn new(night: &Path, header: &NightHeader, bugs: &Bugs, targets: &Targets) -> Self {
         let is_own = |bug: &&Bug| header.shard.has_name(bug.key.as_bytes());
-        let open = bugs.0.values().filter(|bug| bug.is_open() && !bug.plans.is_empty());
+        let open = bugs.0.values().filter(|bug| bug.is_followed() && !bug.plans.is_empty());
         let waiting = open.filter(is_own).flat_map(|bug| Waiting::of(bug, night, targets));
         Self { night: night.to_owned(), waiting: waiting.collect(), baseline: None }
     }
@@ -72,8 +73,11 @@ impl Triage {
     /// Returns the time that the tests should leave. A matrix may need all of its own to pass.
     pub fn reserved_ms(&self, results: &Results, targets: &Targets) -> u64 {
         let settings = &results.journal.header.settings;
-        let waiting = if settings.sweep == Some(true) { &self.waiting[..] } else { &[] };
-        let is_needed = !queue::all(waiting, results, targets).is_empty();
+        let is_needed = if settings.sweep == Some(true) {
+            !queue::all(&self.waiting, results, targets).is_empty()
+        } else {
+            queue::all(&[], results, targets).iter().any(|due| due.bug.is_open())
+        };
         if is_needed { queue::left_ms(&results.journal) } else { 0 }
     }
 
@@ -126,13 +130,15 @@ impl Triage {
             .and_then(|()| std::fs::File::create_new(folder.join("output.txt")))
             .map_err(CampaignError::Io)?;
         let mut runner = Runner::new(folder, Deadline::within(Some(due.time)))?;
-        let role = Role::Triage { issue: due.bug.issue.clone() };
+        runner.settings =
+            OtherSettings::between(&due.bug.settings, targets.settings_of(due.origin.number));
+        let role = Role::Triage { issue: due.bug.declared_as().or_else(|| due.bug.issue.clone()) };
         let first = Record::new(result.label.clone(), Step::new(role, &due.target));
         let use_build = &|config: &Config, runner: &mut Runner, result: &mut Triaged| {
             let shown_on = due.bug.on(&due.origin).map(|target| &target.origin);
             let build = targets.build_for(config, shown_on);
             let build = build.map_err(CampaignError::Unsuited)?;
-            let builds = Build::all_of(&build, &due.target);
+            let builds = targets.builds_on(Some(due.origin.number), &build, &due.target);
             let defects = build.cluster.defects_shown();
             result.build = TestedBuild::name(&builds, &defects);
             result.tested = TestedBuild::of(&builds, &defects);

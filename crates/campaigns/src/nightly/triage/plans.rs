@@ -12,7 +12,7 @@ use crate::{
     nightly::{
         bugs::{Bugs, stem},
         failing_plans::FailingPlans,
-        folders,
+        folders, migrate,
     },
     shrink::{JOURNAL, Wanted},
 };
@@ -156,14 +156,15 @@ pub fn adopt_search(search: &Search, shard: &Path, night: &Path) -> Result<(), C
 }
 
 /// Removes the folders of the searches that no record has, and of the bugs that were given up.
+/// A case of an earlier release stays until a record has it, because it holds a reproducer.
 pub fn remove_unused_searches(bugs: &Bugs, nights: &Path) {
-    let followed = bugs.0.values().filter(|bug| !bug.plans.is_empty());
-    let used: BTreeSet<_> =
-        followed.filter_map(|bug| Some(&*bug.search.as_ref()?.folder)).collect();
     let folder = folders::inside(FailingPlans::of(nights).path(), SEARCHES);
     for entry in folder.into_iter().flat_map(fs::read_dir).flatten().flatten() {
-        let is_used = entry.file_name().to_str().is_some_and(|name| used.contains(name));
-        if !is_used && entry.path().join("plan.json").is_file() {
+        let is_its = |search: &Search| entry.file_name() == *search.folder;
+        let owners = || bugs.0.values().filter(|bug| bug.search.as_ref().is_some_and(is_its));
+        let is_used = owners().any(|bug| !bug.plans.is_empty());
+        let awaits_record = owners().next().is_none() && entry.path().join(migrate::CASE).exists();
+        if !is_used && !awaits_record && entry.path().join("plan.json").is_file() {
             let _ = fs::remove_dir_all(entry.path());
         }
     }

@@ -3,7 +3,7 @@
 use super::{Search, Triaged};
 use crate::{
     CampaignError,
-    ledger::{Build, Record, Role, RunOutcome},
+    ledger::{Record, Role, RunOutcome},
     nightly::{
         bugs::{Bug, OnTarget, TestedBuild},
         earlier::name_of,
@@ -59,9 +59,9 @@ impl Waiting {
             let origin = targets.successor(&target.origin)?;
             let is_later = || {
                 let build = targets.build_for(config.as_ref()?, Some(&target.origin)).ok()?;
-                let builds = Build::all_of(&build, "");
+                let builds = targets.builds_on(Some(origin.number), &build, "");
                 let tested = TestedBuild::of(&builds, &build.cluster.defects_shown());
-                Some(tested.is_later_than(&target.shown_on))
+                Some(target.showed_before(&tested))
             };
             let has_work =
                 is_searching || bug.passes_needed(target).is_some() && is_later() == Some(true);
@@ -85,7 +85,7 @@ impl Due {
             label: format!("triage.{}{suffix}", bug.key),
             key: bug.key.clone(),
             target: target.clone(),
-            identity: bug.shown.found.identity.clone(),
+            identity: bug.shown.found.undeclared_identity().into(),
             title: bug.shown.found.title.clone(),
             rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
             ..Triaged::default()
@@ -112,7 +112,7 @@ impl Due {
         let found = row.findings.iter().find(|found| self.bug.goes_by(found));
         let (run, found) =
             run.zip(found).ok_or_else(|| CampaignError::Unsuited("its run is gone".into()))?;
-        let mut search = Search::begin(&found.identity, &RunDirectory::at(run), night)?;
+        let mut search = Search::begin(found.undeclared_identity(), &RunDirectory::at(run), night)?;
         if let Some(clue) = &mut search.wanted.clue {
             clue.trigger = self.bug.diagnosis(&[]).trigger.or(clue.trigger);
             clue.preceded_by = self.bug.shown.failures.suspects();
@@ -124,13 +124,20 @@ impl Due {
         self.rows.is_empty() && self.bug.plan().is_some()
     }
 
-    /// Proofs come first, and then episodes, which are small already.
+    /// Declared bugs can wait. Otherwise proofs come first, and then episodes, which are small already.
     fn rank(&self) -> impl Ord + use<> {
         let found = &self.bug.shown.found;
         let is_fix = self.row().is_some_and(|row| matches!(row.step.role, Role::Fix { .. }));
         let is_small = is_fix || found.has_kind(Kind::Episode);
         let worked_ms = self.row().map(worked_ms);
-        (!self.is_proof(), self.rows.is_empty(), !is_small, found.severity, worked_ms)
+        (
+            found.is_declared(),
+            !self.is_proof(),
+            self.rows.is_empty(),
+            !is_small,
+            found.severity,
+            worked_ms,
+        )
     }
 
     /// Returns true if a run showed it together with a bug that has had its turn. They may be one
@@ -158,12 +165,13 @@ fn worked_ms(row: &Record) -> u64 {
 pub fn all(waiting: &[Waiting], results: &Results, targets: &Targets) -> Vec<Due> {
     let (journal, bugs) = (&results.journal, &results.store.bugs.0);
     let night = name_of(&results.folder);
-    let fails =
-        |bug: &&Bug| bug.is_open() && bug.shown.found.severity.is_some_and(Severity::is_failure);
+    let fails = |bug: &&Bug| {
+        bug.is_followed() && bug.shown.found.severity.is_some_and(Severity::is_failure)
+    };
     // Repeating a failure dozens of times is nothing that the owner of a cluster has agreed to.
     // Earlier releases recorded no builds, so their runs may have had others.
     let can_be_repeated = |row: &&Record| {
-        row.outcome == RunOutcome::Invalid
+        (row.outcome == RunOutcome::Invalid || row.shows_declared_bug())
             && row.archive.is_some()
             && !row.builds.is_empty()
             && !targets.is_shared(&row.step.target)
@@ -180,7 +188,7 @@ pub fn all(waiting: &[Waiting], results: &Results, targets: &Targets) -> Vec<Due
     }
     for Waiting { key, origin } in waiting {
         let is_listed = all.iter().any(|due| due.bug.key == *key && due.origin == *origin);
-        if let Some(bug) = bugs.get(key).filter(|bug| bug.is_open() && !is_listed) {
+        if let Some(bug) = bugs.get(key).filter(|bug| bug.is_followed() && !is_listed) {
             all.push(Due::new(bug, origin.clone(), Vec::new(), journal));
         }
     }
@@ -225,7 +233,7 @@ fn share_ms(left_ms: u64, bugs: usize, least_ms: u64) -> u64 {
 mod tests {
     use super::*;
     use crate::{
-        ledger::{Found, StepReason},
+        ledger::{Build, Found, StepReason},
         nightly::summary::tests::{results_of, row},
     };
 

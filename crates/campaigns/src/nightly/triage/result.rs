@@ -132,15 +132,19 @@ pub struct Line {
 impl Triaged {
     /// Returns the command of its reproducer, where `night` is the folder of the nightly run.
     pub fn command(&self, night: &Path) -> Option<String> {
-        let Reproducer { archive, runs, .. } =
-            self.reproducer.as_ref().filter(|it| !it.archive.is_empty())?;
-        let mut flags = self.replay_flags.clone();
+        let reproducer = self.reproducer.as_ref().filter(|own| !own.archive.is_empty())?;
+        Some(replay(&night.join(&reproducer.archive), &self.with_times(self.replay_flags.clone())))
+    }
+
+    /// Adds to the flags of `replay` how often its reproducer must run.
+    pub(crate) fn with_times(&self, mut flags: Vec<String>) -> Vec<String> {
+        let runs = self.reproducer.as_ref().map_or_default(|own| own.runs);
         if runs.failed < runs.all() {
             // So many runs show it with a probability of 95 %.
             let times = runs.all().saturating_mul(3).div_ceil(runs.failed.max(1));
             flags.splice(0..0, ["--times".into(), times.to_string()]);
         }
-        Some(replay(&night.join(archive), &flags))
+        flags
     }
 
     pub(crate) fn episode_command(&self, night: &Path) -> Option<String> {
