@@ -8,6 +8,7 @@
 //! stores come and go in months. While it cannot be reached nothing is judged, which is counted,
 //! and tried again.
 
+mod results;
 mod state;
 
 use crate::{
@@ -20,6 +21,7 @@ use findings::Severity;
 use judge::{Judging, Verdict};
 use plan::{Plan, config::Config};
 use report::{Output, conclude_with};
+use results::Results;
 use run::{
     Purpose, Run, RunTarget,
     interrupt::{Interrupt, SignalListener, Urgency},
@@ -55,7 +57,7 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
     }
     let measured = Measured::begin(&folder, args.metrics)?;
     let progress = Progress::new();
-    let mut monitor = Monitor { folder, measured, progress, config, exit: Exit::Unknown };
+    let mut monitor = Monitor { folder, measured, progress, config, results: Results::default() };
     monitor.judge_what_was_left()?;
     let interrupt = listener.interrupt();
     let mut parts = 0;
@@ -70,7 +72,7 @@ pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
         }
     }
     monitor.progress.finish();
-    Ok(monitor.exit)
+    Ok(monitor.results.exit())
 }
 
 /// Waits for the next try, or for an interrupt.
@@ -86,8 +88,8 @@ struct Monitor {
     progress: Progress,
     /// The configuration of a part, but for its seed.
     config: Config,
-    /// The exit code for the parts since this monitor started.
-    exit: Exit,
+    /// The results of the parts since this monitor started.
+    results: Results,
 }
 
 impl Monitor {
@@ -98,10 +100,8 @@ impl Monitor {
         let judged = judge::check_history(&left.history(), &judging).map_err(Failure::from);
         self.progress.line(&format!("part {} was cut short", self.folder.state.parts));
         self.conclude(&left, judged, &[])?;
-        // Its failure is news, but its pass says nothing about the cluster today.
-        if self.exit == Exit::Valid {
-            self.exit = Exit::Unknown;
-        }
+        // Its failure is news, but its other results say nothing about the cluster today.
+        self.results.keep_only_failures();
         Ok(())
     }
 
@@ -168,9 +168,7 @@ impl Monitor {
         self.progress.result_line(&format!("part {number}: {word}, {}", said.trim_end()));
         self.folder.state.crashed +=
             u64::from(judged.as_ref().is_ok_and(|it| it.severity() == Some(Severity::Crash)));
-        if let Ok(judgement) = &judged {
-            self.exit = combined(self.exit, Exit::from(judgement.result()));
-        }
+        self.results.add(judged.as_ref().ok().map(|verdict| &verdict.findings[..]));
         self.folder.count(&word)?;
         self.measured.metrics.judged(&word, 1);
         let Some(judgement) = judged.ok().filter(|it| it.failure().is_some()) else {
@@ -189,13 +187,6 @@ impl Monitor {
         }
         Ok(validity)
     }
-}
-
-/// Returns the exit code after another part. A failure outranks a pass, and an undecided part
-/// changes nothing.
-fn combined(so_far: Exit, part: Exit) -> Exit {
-    let ranking = [Exit::Invalid, Exit::Stuck, Exit::Valid];
-    ranking.into_iter().find(|exit| [so_far, part].contains(exit)).unwrap_or(Exit::Unknown)
 }
 
 /// The metrics, which last longer than a part.
