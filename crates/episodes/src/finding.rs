@@ -11,6 +11,7 @@ use crate::{
     sequence::{self, SequenceRow},
     trace::{IN_MEMORY, Trace},
 };
+use findings::progress::Attempts;
 use proto::read_paths::ReadPath;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -153,6 +154,13 @@ pub struct Totals {
     pub unused_paths: Vec<String>,
     /// What the target or the plan did not allow.
     pub untested: Vec<String>,
+    /// The client under test, unless it is the tester's own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
+    /// The outcomes of a search's transactions or raw writes, without the failures that an
+    /// injected error explains.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub attempts: Vec<Attempts>,
 }
 
 /// A violation, and the known bug that explains it.

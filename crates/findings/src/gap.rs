@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Gap {
-    /// The cluster was healthy, but the run tested too little.
+    /// The cluster was healthy, but the run made too few attempts. Never attempts that all failed.
     TooShort,
     /// A bound was exceeded, and the machine may be the cause.
     Starved,

@@ -11,6 +11,7 @@ mod gap;
 mod kind;
 pub mod known;
 pub mod migrate;
+pub mod progress;
 #[cfg(test)]
 mod properties;
 mod requested;

@@ -35,7 +35,7 @@ mod timing;
 mod violation;
 mod watched;
 
-pub use checker::Checker;
+pub use checker::{Checker, FailureStreak, MissedFailover};
 pub use conditions::Conditions;
 pub use context::{Absence, Context};
 pub use eviction::Eviction;

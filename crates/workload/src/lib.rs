@@ -5,11 +5,14 @@
 //! number), which makes checking fast. Knows nothing of clients or time.
 
 mod boundaries;
+mod classes;
 mod keys;
 mod register;
 mod selection;
 pub mod transactions;
 pub mod ycsb;
+
+pub use classes::RequestClass;
 
 use boundaries::Boundaries;
 use histories::{Answer, ClientId, Key, Operation, Value};

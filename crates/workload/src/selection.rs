@@ -9,7 +9,7 @@ const KEY_ONLY: &str = "key_only";
 /// The random streams of workers lie below this one.
 const FIRST_STREAM: u32 = 1 << 31;
 /// Far more draws than the rarest kind of transaction needs.
-const DRAWS_MAX: usize = 10_000;
+pub(crate) const DRAWS_MAX: usize = 10_000;
 
 impl Workload {
     /// This workload without the raw operations and arguments that a client lacks.

@@ -44,6 +44,8 @@ pub use transactions::ProgramTransactions;
 /// The part of an operation's deadline that the library gets, so that its own error arrives in
 /// time.
 const LIBRARY_SHARE: f64 = 0.8;
+/// The most characters that are kept of a program's error.
+const EXCERPT_CHARS_MAX: usize = 1_000;
 
 /// A started process of the program.
 pub struct Program {
@@ -103,14 +105,16 @@ impl ProgramClient {
                 outcome
             }
             Ok(Err(why)) => {
-                self.pool.supervisor.retire(process).await;
+                self.pool.supervisor.retire(process, operation.name()).await;
                 fate(Cause::Other, sent).outcome(ClientError::new(Cause::Other, why))
             }
             Err(_) => {
-                // A program may rely on being killed before its library repeats the write that a
+                // A program may rely on being stopped before its library repeats the write that a
                 // fault interrupted. One that has reported an error handles faults itself.
-                if operation.is_read() || process.has_failed || process.has_exited() {
-                    self.pool.supervisor.retire(process).await;
+                if operation.is_read() || process.has_failed {
+                    self.pool.supervisor.retire(process, operation.name()).await;
+                } else {
+                    self.pool.supervisor.retire_paused(process, operation.name()).await;
                 }
                 let why = format!("no response within {} ms", timeout.as_millis());
                 fate(Cause::Deadline, sent).outcome(ClientError::new(Cause::Deadline, why))
@@ -172,5 +176,13 @@ fn raw_outcome(operation: &Operation, line: &[u8]) -> Result<RequestOutcome, Str
 
 /// The error that a program gave for an outcome other than *ok*.
 fn reported(error: Option<String>) -> ClientError {
-    ClientError::new(Cause::Other, error.unwrap_or_else(|| "the client gave no reason".to_owned()))
+    ClientError::new(Cause::Other, excerpt(error.as_deref().unwrap_or("the client gave no reason")))
+}
+
+/// The beginning of a program's text, which can be of any length.
+fn excerpt(text: &str) -> String {
+    match text.char_indices().nth(EXCERPT_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
 }

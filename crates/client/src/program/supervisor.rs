@@ -1,7 +1,8 @@
 //! Follows the processes of a client program that exit or miss a deadline.
 //!
 //! Such a process is replaced, so that the run keeps its load. That would hide crashes and
-//! deadlocks, so exits are recorded, and a few overdue processes live on until they respond.
+//! deadlocks, so exits are recorded, and a few overdue processes live on until they respond. One
+//! that must not repeat its write during the run is paused until the run's last read is over.
 
 use super::process::Process;
 use parking_lot::Mutex;
@@ -14,12 +15,12 @@ use std::{
     time::Duration,
 };
 use tokio::{
-    task::JoinSet,
+    task::{AbortHandle, JoinSet},
     time::{Instant, sleep},
 };
 
-/// Further overdue processes are killed at once.
-const OVERDUE_MAX: usize = 4;
+/// So many overdue processes can be running, and so many paused. Further ones are killed at once.
+const OVERDUE_MAX: usize = 8;
 /// The time between the closing of a process's pipes and its exit.
 const EXITS_WITHIN: Duration = Duration::from_secs(2);
 const TAIL_BYTES_MAX: u64 = 4096;
@@ -33,6 +34,12 @@ pub trait ChildProcess: Send {
 
     /// Its exit status, if it has exited.
     fn status(&self) -> Option<ExitStatus>;
+
+    /// Stops it and its children, as SIGSTOP does.
+    fn pause(&self);
+
+    /// Lets them continue.
+    fn resume(&self);
 }
 
 /// The processes that exited with one status after their handshake, while their stdin was open.
@@ -51,8 +58,16 @@ pub struct ProgramExit {
 /// The exits and overdue processes of one client. Dropping it kills the latter.
 pub struct Supervisor {
     exits: Arc<Exits>,
-    overdue: Mutex<JoinSet<()>>,
+    overdue: Mutex<Overdue>,
     malformed: Mutex<Option<String>>,
+}
+
+/// The processes that owe a response, each with the kind of its request.
+#[derive(Default)]
+struct Overdue {
+    tasks: JoinSet<()>,
+    running: Vec<(AbortHandle, &'static str)>,
+    paused: Vec<(Process, &'static str)>,
 }
 
 struct Exits {
@@ -66,11 +81,23 @@ impl Supervisor {
         self.exits.seen.lock().clone()
     }
 
-    /// The number of processes that missed a deadline and still have not responded.
-    pub fn overdue(&self) -> usize {
-        let mut tasks = self.overdue.lock();
-        while tasks.try_join_next().is_some() {}
-        tasks.len()
+    /// The kind of request of each process that missed a deadline and still has not responded.
+    pub fn overdue(&self) -> Vec<&'static str> {
+        let mut overdue = self.overdue.lock();
+        overdue.forget_finished();
+        let running = overdue.running.iter().map(|(_, request)| *request);
+        running.chain(overdue.paused.iter().map(|(_, request)| *request)).collect()
+    }
+
+    /// Lets the paused processes go on with their writes.
+    pub fn resume_overdue(&self) {
+        let mut overdue = self.overdue.lock();
+        for (process, request) in std::mem::take(&mut overdue.paused) {
+            if let Some(child) = child(&process) {
+                child.resume();
+            }
+            overdue.await_response(process, request, Arc::clone(&self.exits));
+        }
     }
 
     /// What was wrong with the first response that broke the protocol.
@@ -84,7 +111,7 @@ impl Supervisor {
 
     /// Kills the overdue processes.
     pub fn kill_overdue(&self) {
-        self.overdue.lock().abort_all();
+        *self.overdue.lock() = Overdue::default();
     }
 
     pub(super) fn new(log: PathBuf) -> Self {
@@ -95,19 +122,52 @@ impl Supervisor {
         }
     }
 
-    /// Takes a process that gave no valid response in time.
-    pub(super) async fn retire(&self, mut process: Process) {
+    /// Takes a process that gave no valid response to a kind of request in time.
+    pub(super) async fn retire(&self, process: Process, request: &'static str) {
         if process.has_exited() {
-            self.exits.record(process).await;
-        } else if process.owes_response && self.overdue() < OVERDUE_MAX {
-            let exits = Arc::clone(&self.exits);
-            self.overdue.lock().spawn(async move {
-                if process.replies.receive().await.is_err() {
-                    exits.record(process).await;
-                }
-            });
+            return self.exits.record(process).await;
+        }
+        let mut overdue = self.overdue.lock();
+        overdue.forget_finished();
+        if process.owes_response && overdue.running.len() < OVERDUE_MAX {
+            overdue.await_response(process, request, Arc::clone(&self.exits));
         }
     }
+
+    /// Like [`Self::retire`], but the process is paused until [`Self::resume_overdue`].
+    pub(super) async fn retire_paused(&self, process: Process, request: &'static str) {
+        if process.has_exited() {
+            return self.exits.record(process).await;
+        }
+        let mut overdue = self.overdue.lock();
+        if let Some(child) = child(&process)
+            && process.owes_response
+            && overdue.paused.len() < OVERDUE_MAX
+        {
+            child.pause();
+            overdue.paused.push((process, request));
+        }
+    }
+}
+
+impl Overdue {
+    fn await_response(&mut self, mut process: Process, request: &'static str, exits: Arc<Exits>) {
+        let task = self.tasks.spawn(async move {
+            if process.replies.receive().await.is_err() {
+                exits.record(process).await;
+            }
+        });
+        self.running.push((task, request));
+    }
+
+    fn forget_finished(&mut self) {
+        while self.tasks.try_join_next().is_some() {}
+        self.running.retain(|(task, _)| !task.is_finished());
+    }
+}
+
+fn child(process: &Process) -> Option<&dyn ChildProcess> {
+    process.running.downcast_ref::<Box<dyn ChildProcess>>().map(|child| &**child)
 }
 
 impl Exits {

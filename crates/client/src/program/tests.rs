@@ -3,16 +3,39 @@
 use super::*;
 use tokio::{
     io::{AsyncBufReadExt, AsyncWriteExt, BufReader, duplex},
+    sync::watch,
     time::sleep,
 };
 
 const SECOND: Duration = Duration::from_secs(1);
 const PLAIN: &str = r#"{"protocol":1}"#;
 
+/// Tells a program whether it may run.
+struct Child(watch::Sender<bool>);
+
+impl ChildProcess for Child {
+    fn id(&self) -> u32 {
+        0
+    }
+
+    fn status(&self) -> Option<std::process::ExitStatus> {
+        None
+    }
+
+    fn pause(&self) {
+        self.0.send_replace(false);
+    }
+
+    fn resume(&self) {
+        self.0.send_replace(true);
+    }
+}
+
 /// A program that does what the key of each request says.
 fn program(handshake: &'static str) -> ProgramClient {
     let start = move || {
         let ((requests, stdin), (mut stdout, replies)) = (duplex(4096), duplex(4096));
+        let (child, mut runs) = watch::channel(true);
         tokio::spawn(async move {
             let mut lines = BufReader::new(stdin).lines();
             while let Ok(Some(line)) = lines.next_line().await {
@@ -23,6 +46,7 @@ fn program(handshake: &'static str) -> ProgramClient {
                     Some("slow") => sleep(SECOND * 9).await,
                     _ => {}
                 }
+                _ = runs.wait_for(|runs| *runs).await;
                 let response =
                     if request["f"].is_null() { handshake } else { r#"{"type":"fail"}"# };
                 _ = stdout.write_all(format!("{response}\n").as_bytes()).await;
@@ -31,7 +55,7 @@ fn program(handshake: &'static str) -> ProgramClient {
         Ok(Program {
             requests: Box::new(requests),
             replies: Box::new(replies),
-            process: Box::new(()),
+            process: Box::new(Box::new(Child(child)) as Box<dyn ChildProcess>),
         })
     };
     let options = ProgramOptions {
@@ -69,12 +93,14 @@ async fn a_program_supports_what_it_declares() {
 async fn exits_and_hangs_are_noticed_but_late_responses_and_our_kills_are_not() {
     let get = |key: &str| Operation::Get { key: key.into() };
     let delete = |key: &str| Operation::Delete { key: key.into() };
+    // The overdue processes are counted before and after the paused ones are resumed.
     for (operations, exits, overdue) in [
-        (vec![get("exit"), delete("exit")], 2, 0),
-        (vec![get("slow"), delete("slow")], 0, 0),
-        (vec![get("hang"); 9], 0, 4),
-        (vec![delete("hang")], 0, 0),
-        (vec![get("fail"), delete("hang")], 0, 1),
+        (vec![get("exit"), delete("exit")], 2, [0, 0]),
+        (vec![get("slow"), delete("slow")], 0, [1, 0]),
+        (vec![get("hang"); 9], 0, [8, 8]),
+        (vec![delete("hang")], 0, [1, 1]),
+        (vec![get("fail"), delete("slow")], 0, [0, 0]),
+        (vec![get("fail"), delete("hang")], 0, [1, 1]),
     ] {
         let client = program(PLAIN);
         for operation in &operations {
@@ -82,10 +108,20 @@ async fn exits_and_hangs_are_noticed_but_late_responses_and_our_kills_are_not() 
         }
         sleep(SECOND * 20).await;
         let supervisor = client.supervisor().expect("a program has one");
-        assert_eq!(supervisor.overdue(), overdue, "{operations:?}");
+        let paused = supervisor.overdue().len();
+        supervisor.resume_overdue();
+        sleep(SECOND).await;
+        assert_eq!([paused, supervisor.overdue().len()], overdue, "{operations:?}");
         supervisor.kill_overdue();
         sleep(SECOND * 20).await;
         let counted: u64 = supervisor.exits().iter().map(|it| it.count).sum();
-        assert_eq!((counted, supervisor.overdue()), (exits, 0), "{operations:?}");
+        assert_eq!((counted, supervisor.overdue().len()), (exits, 0), "{operations:?}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_long_refusal_is_shortened() {
+    let refusal = format!(r#"{{"error":"{}"}}"#, "é".repeat(100_000));
+    let error = program(refusal.leak()).prepare(1).await.expect_err("it refuses");
+    assert!(error.contains("éé…") && error.chars().count() < 1_200, "{}", error.len());
 }

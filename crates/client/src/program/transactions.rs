@@ -82,7 +82,7 @@ impl ProgramTransactions {
         match open.ask(&request, &statements).await.map(Response::into_seen) {
             Ok(Ok(seen)) => Ok(Open { seen, ..open }),
             Err(error) => {
-                self.pool.supervisor.retire(open.process).await;
+                self.pool.supervisor.retire(open.process, "begin").await;
                 Err(error)
             }
             Ok(Err(error)) => {
@@ -173,7 +173,7 @@ impl OpenTransaction for Open {
                     response.into_outcome(self.seen)
                 }
                 Err(error) => {
-                    self.client.pool.supervisor.retire(self.process).await;
+                    self.client.pool.supervisor.retire(self.process, "commit").await;
                     RequestOutcome::Unknown(error)
                 }
             };

@@ -4,6 +4,7 @@
 //! that share their stores' slow steps. `check` compares each [`Trace`] with the `model`, `known`
 //! names the cause of a violation, and `search` shrinks and reports those that fail.
 
+mod attempts;
 mod check;
 mod data;
 mod finding;

@@ -49,6 +49,14 @@ impl<'a> Runner<'a> {
         Self { bed, observer, totals, seen, past: Vec::new(), wanted: None, upcoming, ahead }
     }
 
+    /// Counts the writes of a wave that has just been checked, unless it crashed a store.
+    pub fn count_attempts(&mut self, wave: &[Sequence]) {
+        let Some((_, traces)) = self.past.last().filter(|(last, _)| last == wave) else { return };
+        for (sequence, trace) in wave.iter().zip(traces) {
+            super::attempts::count(&mut self.totals.attempts, sequence, trace);
+        }
+    }
+
     /// Returns true if a sequence would probably spend a cluster on a crash that has been seen.
     pub(crate) fn would_crash_again(&self, sequence: &Sequence) -> bool {
         self.seen.iter().any(|it| it.warns_of(sequence))

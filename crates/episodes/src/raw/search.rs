@@ -137,6 +137,7 @@ fn run_wave(
         return Ok(());
     }
     let mut failures = findings.bench.check(wave, is_last)?.concat();
+    findings.bench.count_attempts(wave);
     failures.sort_by_key(|it| (it.violation.symptom, it.violation.known, it.sequence.steps.len()));
     // A shared step can fail every sequence of its wave. The shortest one stands for them.
     let is_library = findings.bench.bed.library().is_some();

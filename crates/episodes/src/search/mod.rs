@@ -1,6 +1,7 @@
 //! Runs episodes until a goal is met: a search for some time, or given episodes once.
 
 mod aims;
+mod attempts;
 mod collection;
 mod coverage;
 mod error_aims;
@@ -121,6 +122,7 @@ fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Res
         let (episode, mut explorer) = guide.propose();
         let executed = findings.bench.execute(&episode, &mut explorer, false)?;
         totals::count(&mut searched, &executed);
+        attempts::count(&mut searched.attempts, &executed);
         troubles = if executed.trace.trouble.is_some() { troubles + 1 } else { 0 };
         if let Some(trouble) = executed.trace.trouble.clone().filter(|_| troubles == TROUBLES_MAX) {
             return Err(Trouble::Other(trouble));
@@ -135,6 +137,7 @@ fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Res
         collected.iter().try_for_each(|it| findings.add(failures(&it.episode, &it.trace), false))
     })?;
     // The totals include shrinking, which repeats crashes on purpose.
+    findings.bench.totals.attempts = attempts::without_conflicts(&searched.attempts);
     findings.bench.shortfall = totals::shortfall(&searched);
     findings.bench.totals.unused_paths = totals::unused_paths(&searched, abilities);
     findings.shrink_all(|failed| failed.shrink_time_afterwards(time))

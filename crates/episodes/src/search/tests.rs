@@ -237,3 +237,12 @@ fn an_anomaly_has_the_names_of_the_episodes_clients() {
         "T1 missed T1.1, which S3 wrote before T1's read (T12), and so did T1"
     );
 }
+
+#[test]
+fn transactions_that_fail_although_no_store_refused_them_count_against_the_client() {
+    let (totals, _) = Scripted::default().run(&Goal::Search(1, Duration::from_millis(40)));
+    let attempts = totals.attempts.iter();
+    let mut failing =
+        attempts.filter(|own| own.progress() == findings::progress::Progress::ClientFails);
+    assert!(failing.any(|own| own.request == "optimistic transaction"), "{:?}", totals.attempts);
+}

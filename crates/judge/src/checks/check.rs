@@ -17,6 +17,9 @@ use std::collections::BTreeMap;
 /// The checks that read from the stores after healing.
 const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
 
+/// Faults can fail fewer attempts in a row, so only then a run without a success is too short.
+pub(crate) const FRUITLESS_ATTEMPTS: u64 = 30;
+
 /// One check of one history. `checks::all` lists them.
 pub(crate) trait Check: Send {
     /// Its name in `verdict.json`.
@@ -159,6 +162,12 @@ impl Outcome {
 /// A finding for evidence that is missing, empty, cut short or partial.
 pub(crate) fn missing(sentence: impl Into<String>) -> Finding {
     Finding::new(Kind::MissingEvidence, "missing evidence", sentence)
+}
+
+/// A finding for something that was tried often and never worked, where no trial shows why.
+pub(crate) fn never_worked(what: &str, sentence: String) -> Finding {
+    Finding::new(Kind::Inconclusive, super::client::FAILING_REQUESTS, sentence)
+        .distinguished_by(what)
 }
 
 /// A finding for a run that tested too little.

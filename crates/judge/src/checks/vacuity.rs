@@ -1,16 +1,19 @@
 //! Checks that a run tested enough for its verdict to mean anything.
 //!
-//! Each demands only what the history's header announces.
+//! Each demands only what the history's header announces. If the successes are few because the
+//! attempts failed, `client` finds that, and these findings are dismissed.
 
 use crate::{
     checks::{
-        check::{Facts, OfFacts, Outcome, announced, missing, vacuous},
+        check::{
+            FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, announced, missing, never_worked, vacuous,
+        },
         interleavings::lacks_operations,
     },
     excuses::{Claim, Premise},
     measurements::traffic::OutcomeCounts,
 };
-use histories::Header;
+use histories::{Header, fault::ModeEffect};
 
 /// A run with fewer successes per client than this tested nothing.
 const OK_PER_CLIENT_MIN: u64 = 10;
@@ -104,7 +107,15 @@ fn key_count(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
 fn modes(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
     let seen = &verdict.modes;
     let unused = seen.iter().filter(|mode| mode.times == 0);
-    let unused = unused.map(|mode| vacuous(format!("{} never took effect", mode.name)));
+    // A replica rightly refuses every stale read that is newer than its safe-ts.
+    let staleness =
+        header.fields.get("transactions").and_then(|it| it["read-staleness-ms"].as_u64());
+    let unused = unused.map(|ModeEffect { name, tries, .. }| match tries {
+        Some(tries @ FRUITLESS_ATTEMPTS..) if staleness.is_none_or(|ms| ms == 0) => {
+            never_worked(name, format!("{name} never took effect in {tries} attempts"))
+        }
+        _ => vacuous(format!("{name} never took effect")),
+    });
     let promised = header.fields.get(MODES_FIELD).and_then(serde_json::Value::as_u64);
     let unrecorded = (promised > Some(seen.len() as u64))
         .then(|| missing("the history does not say whether each requested mode took effect"));

@@ -70,7 +70,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         .filter(|_| finding.check == crate::records::observers::CHANGE_FEED);
     if is_of_client {
         it.evidence = Evidence::Client;
-        if finding.kind == Kind::Stall {
+        if finding.kind == Kind::Stall && finding.name == crate::checks::client::NAME {
             it.plain_name = "client does not recover".into();
         }
     } else if let Some(crash) = run.crashes.iter().find(is_own) {

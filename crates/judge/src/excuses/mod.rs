@@ -18,6 +18,7 @@ pub(crate) use premises::{Claim, Premise, absence};
 
 use crate::{
     Verdict,
+    checks::client::FAILING_REQUESTS,
     measurements::{ended_early::Why, traffic::awake::Suspensions},
     verdict::LockWaits,
 };
@@ -53,6 +54,7 @@ impl Stage<'_> {
     /// Matches the findings of all checks with known bugs, and updates the checks' own reports.
     pub fn finish(&self, operations: &Operations<'_>, verdict: &mut Verdict) {
         dismiss_after_hang(verdict);
+        dismiss_after_failures(verdict);
         causes::mark(self, operations, verdict);
         let reports = [&mut verdict.raft_faults, &mut verdict.read_paths, &mut verdict.change_feed];
         for report in reports.into_iter().flatten() {
@@ -81,6 +83,20 @@ fn dismiss(kind: Kind, evidence: &str, verdict: &mut Verdict) {
     for finding in std::mem::take(&mut verdict.findings) {
         let excuse = (finding.kind == kind).then(|| Ground::EarlyEnd.dismisses(evidence));
         file(finding, excuse, verdict);
+    }
+}
+
+/// A run whose requests failed did not lack the time to test them.
+fn dismiss_after_failures(verdict: &mut Verdict) {
+    let is_cause = |finding: &&Finding| {
+        finding.name == FAILING_REQUESTS && finding.kind != Kind::DoubtfulStall
+    };
+    let Some(evidence) = verdict.findings.iter().find(is_cause).map(Finding::reason) else {
+        return;
+    };
+    for finding in std::mem::take(&mut verdict.findings) {
+        let follows = finding.kind == Kind::Vacuous;
+        file(finding, follows.then(|| Ground::OtherFinding.dismisses(&evidence)), verdict);
     }
 }
 

@@ -93,6 +93,9 @@ pub struct PathReport {
     /// The calls that were left out, because the build lacks them.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub lacking: BTreeSet<String>,
+    /// The reads that failed, if none succeeded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failures: Option<u64>,
 }
 
 /// The result of a path's reads after healing.
@@ -120,7 +123,7 @@ pub enum PathEnd {
 impl PathReport {
     /// The report of a path.
     pub fn new(client: Option<ClientId>, end: PathEnd) -> Self {
-        Self { client, end, lacking: BTreeSet::new() }
+        Self { client, end, lacking: BTreeSet::new(), failures: None }
     }
 
     /// The name of the finding that a path returned wrong rows.

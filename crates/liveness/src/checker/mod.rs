@@ -1,7 +1,10 @@
 //! Collects the observations and faults of a history, and compares them with the bounds.
 
+mod clients;
 mod evidence;
 mod stalls;
+
+pub use clients::{FailureStreak, MissedFailover};
 
 use crate::{
     bound_results::{Trials, recovery},
@@ -159,7 +162,7 @@ impl Checker {
             service::faults::measured(&self.series, &periods, bounds.unwrap_or_default(), context);
         let liveness = Liveness {
             timing: setup.timing.clone(),
-            failover_bound: setup.own_failover_bound().unwrap_or_else(|| derived(Check::Failover)),
+            failover_bound: setup.failover_bound(false),
             recovery_bound: derived(Check::Replicas),
             served_regions: self.results.served.unwrap_or_default(),
             passed: self.passed(),

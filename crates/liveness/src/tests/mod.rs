@@ -1,6 +1,7 @@
 mod absences;
 mod bounds;
 mod churn;
+mod clients;
 mod deployments;
 mod evidence;
 mod indexes;

@@ -9,6 +9,7 @@ use crate::{
     observers::{liveness::Monitor, memberships::Memberships},
     stage::session::Session,
 };
+use findings::progress::Attempts;
 use futures::{FutureExt, future::BoxFuture};
 use nemesis::{NemesisReport, Observer};
 use plan::kind::scenario::ScenarioConfig;
@@ -35,6 +36,8 @@ pub(super) struct Worked {
     pub unhealed: Vec<String>,
     /// True once the extra key was put and counted.
     pub counted: bool,
+    /// The trial of a load that the client failed.
+    pub failed_load: Option<Attempts>,
 }
 
 /// The working phase of a kind that runs the configured workload.
@@ -89,7 +92,8 @@ impl Activity for ScenarioConfig {
         };
         let script = Script::new(self.clone(), parts);
         Box::pin(async move {
-            Worked { unhealed: scenario::run(&script).await, counted: script.counted() }
+            let unhealed = scenario::run(&script).await;
+            Worked { unhealed, counted: script.counted(), failed_load: None }
         })
     }
 }
@@ -117,7 +121,7 @@ impl Phase<'_> {
         }
         let (limits, stop) = (stage.cluster.limits(plan), self.stop.clone());
         let report = stage.inject(workers, limits, observer, self.memberships.clone(), stop).await;
-        Worked { unhealed: unhealed(progress, &report), counted: false }
+        Worked { unhealed: unhealed(progress, &report), ..Worked::default() }
     }
 }
 

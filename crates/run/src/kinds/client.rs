@@ -1,14 +1,19 @@
-//! Gathers the evidence on the client under test: what it lacks, its exits, and its recovery.
+//! Gathers the evidence on the plan's client: what it lacks, its exits, and its progress.
 
 use crate::{
+    observers::liveness::{Monitor, with_starvation},
     recording::previews::Source,
     stage::{COUNT_WITHIN, session::Session, transactional_options},
-    workers::{RecoveryProbe, reading_again::read_again},
+    workers::{RecoveryProbe, Trials, reading_again::read_again},
 };
-use client::{DirectTransactions, ProgramExit, RawKv};
+use client::{DirectTransactions, ProgramExit, RawKv, Supervisor};
+use findings::progress::{Attempts, Progress};
+use histories::Key;
 use judge::checks::client::{ClientExit, ClientReport, Recovery};
-use plan::config::value_name;
-use std::{os::unix::process::ExitStatusExt, sync::Arc, time::Duration};
+use liveness::FailureStreak;
+use plan::config::{ClientName, value_name};
+use std::{collections::BTreeSet, os::unix::process::ExitStatusExt, sync::Arc, time::Duration};
+use targets::under_test::UnderTest;
 
 /// The time that a client gets to recover. Only a client that fails makes the run wait for it.
 const PATIENCE_MIN: Duration = Duration::from_mins(1);
@@ -16,18 +21,33 @@ const PATIENCE_MIN: Duration = Duration::from_mins(1);
 const OUTSIDE_SIGNALS: [i32; 4] = [1, 2, 9, 15];
 
 impl Session<'_> {
-    pub(super) fn warn_of_withheld(&self) {
+    /// Warns of what the client lacks, and has it watched for a missed failover.
+    pub(super) fn watch_client(&self, monitor: Option<&Monitor<'_, UnderTest>>) {
         let withheld = self.workers.workload.withheld().join(", ");
         if !withheld.is_empty() {
             self.progress.line(&format!(
                 "warning: not tested, because the client program does not declare it: {withheld}"
             ));
         }
+        // The failover of the direct client is that of the test writes.
+        if let Some(monitor) = monitor
+            && self.stage.tests_client()
+        {
+            self.workers.tally.keep_streaks(monitor.failover_bound());
+        }
     }
 
-    /// Tests recovery and expiry. This follows the final reads, so its writes hide no lost write.
-    pub(super) async fn probe_client(&self, is_healthy: bool) {
-        if !self.stage.tests_client() {
+    /// Tests progress and expiry. This follows the final reads, so its writes hide no lost write.
+    /// `load` is the trial of a load that failed.
+    pub(super) async fn probe_client(
+        &self,
+        is_healthy: bool,
+        load: Option<Attempts>,
+        monitor: Option<&Monitor<'_, UnderTest>>,
+    ) {
+        let is_tested = self.stage.tests_client();
+        let has_suspects = !self.workers.tally.suspects().is_empty();
+        if !is_tested && (!has_suspects || !is_healthy || self.is_hurried()) {
             if is_healthy {
                 self.workers.read_expired().await;
             }
@@ -35,16 +55,33 @@ impl Session<'_> {
         }
         self.recording.nemesis(ClientReport::invocation());
         let mut report = self.empty_report();
+        report.requests.extend(load);
+        report.streaks = monitor.map_or_default(|monitor| self.streaks(monitor));
+        if !is_tested {
+            report.recovery = Recovery::OwnClient;
+        }
         if is_healthy {
-            report.recovery = self.await_client().await;
-            self.workers.read_expired().await;
+            let calm = monitor.map_or_default(|monitor| self.failures_without_faults(monitor));
+            self.await_client(&mut report).await;
+            report.requests.extend(calm);
         }
         report.lacking = self.workers.workload.withheld().iter().map(ToString::to_string).collect();
-        self.workers.libraries.supervisors().for_each(client::Supervisor::kill_overdue);
+        self.workers.libraries.supervisors().for_each(Supervisor::kill_overdue);
         report.exits = self.client_exits();
-        report.malformed =
-            self.workers.libraries.supervisors().find_map(client::Supervisor::malformed);
+        report.malformed = self.workers.libraries.supervisors().find_map(Supervisor::malformed);
         self.recording.nemesis(report.completion());
+    }
+
+    /// Repeats the write of a key that was not loaded. Returns the trial if it blames the client.
+    pub(super) async fn try_load(&self, key: &Key) -> Option<Attempts> {
+        let control = self.control()?;
+        let mut trials = Trials::new(self.workers, Some(&*control));
+        let (trial, starvation) = with_starvation(self.recording, trials.of_load(key)).await;
+        let mut supervisors = self.workers.libraries.supervisors();
+        let has_broken =
+            supervisors.any(|own| !own.exits().is_empty() || own.malformed().is_some());
+        (has_broken || trial.progress() == Progress::ClientFails)
+            .then(|| doubted(trial, starvation.as_deref()))
     }
 
     /// Shows `--fail-fast` the exits of a client program.
@@ -56,31 +93,97 @@ impl Session<'_> {
         });
     }
 
-    fn empty_report(&self) -> ClientReport {
-        let (config, mut report) = (&self.stage.plan.config.workload, ClientReport::default());
-        report.client = match &config.client_command {
-            Some(command) => format!("`{command}`"),
-            None => value_name(&config.client),
-        };
-        report
+    /// The name of the plan's client, unless it is the tester's own.
+    pub(super) fn tested_client(&self) -> Option<String> {
+        let config = &self.stage.plan.config.workload;
+        match &config.client_command {
+            Some(command) => Some(format!("`{command}`")),
+            None => (config.client != ClientName::Direct).then(|| value_name(&config.client)),
+        }
     }
 
-    async fn await_client(&self) -> Recovery {
+    fn empty_report(&self) -> ClientReport {
+        ClientReport { client: self.tested_client().unwrap_or_default(), ..ClientReport::default() }
+    }
+
+    /// Connects the tester's own client, unless that is the plan's.
+    fn control(&self) -> Option<Box<dyn RawKv>> {
+        if !self.stage.tests_client() {
+            return None;
+        }
+        let direct = self.stage.direct_library();
+        if !self.stage.workload.is_transactional() {
+            return Some(Box::new(direct));
+        }
+        let options = transactional_options(&self.stage.plan.config, self.stage.count_op_timeout());
+        Some(Box::new(DirectTransactions::new(direct, options, Arc::default())))
+    }
+
+    async fn await_client(&self, report: &mut ClientReport) {
         self.progress.phase("waiting for the client to serve", None);
-        let (config, timeout) = (&self.stage.plan.config, self.stage.count_op_timeout());
-        let control: Box<dyn RawKv> = if self.stage.workload.is_transactional() {
-            let options = transactional_options(config, timeout);
-            Box::new(DirectTransactions::new(self.stage.direct_library(), options, Arc::default()))
-        } else {
-            Box::new(self.stage.direct_library())
-        };
+        let config = &self.stage.plan.config;
+        let timeout = self.stage.count_op_timeout();
         // An exponential backoff grows with the length of the outage.
         let patience = PATIENCE_MIN.max(Duration::from_millis(config.nemesis.pause_ms_max) * 2);
-        let probe = RecoveryProbe::new(self.workers, &*control, timeout, patience);
-        let recovery = probe.run(config.cluster.regions as usize).await;
-        let (written, mut reader) = (probe.into_written_keys(), self.recording.client());
-        read_again(&written, &*control, &mut reader, timeout, COUNT_WITHIN).await;
-        recovery
+        let control = self.control();
+        let control = control.as_deref();
+        let probe = control.map(|own| RecoveryProbe::new(self.workers, own, timeout, patience));
+        let mut written = BTreeSet::new();
+        if let Some(probe) = &probe {
+            report.recovery = probe.await_recovery(config.cluster.regions as usize).await;
+            written = probe.written_keys();
+        }
+        let is_settled =
+            matches!(report.recovery, Recovery::Failing { .. } | Recovery::ClusterDown);
+        if !is_settled && !self.is_hurried() {
+            let mut trials = Trials::new(self.workers, control);
+            let (all, starvation) = with_starvation(self.recording, trials.of_suspects()).await;
+            report.requests.extend(all.into_iter().map(|own| doubted(own, starvation.as_deref())));
+            written.append(&mut trials.written);
+        }
+        let reader = control.unwrap_or(&*self.workers.libraries.busy);
+        let written = Vec::from_iter(written);
+        read_again(&written, reader, &mut self.recording.client(), timeout, COUNT_WITHIN).await;
+        self.workers.read_expired().await;
+
+        let is_blamed =
+            |own: &Attempts| own.progress() == Progress::ClientFails && own.doubt.is_none();
+        if let Some(probe) = &probe
+            && !is_settled
+            && !report.requests.iter().any(is_blamed)
+            && let Some(unfinished) = probe.await_overdue().await
+        {
+            report.recovery = unfinished;
+        }
+    }
+
+    /// The raw requests that mostly failed in a workload without faults, which nothing explains even
+    /// if they succeed afterwards.
+    fn failures_without_faults(&self, monitor: &Monitor<'_, UnderTest>) -> Vec<Attempts> {
+        let plan = self.stage.plan;
+        // Failpoints and the kinds of run with a flag disturb a cluster without the nemesis.
+        let is_disturbed = monitor.has_seen_faults()
+            || plan.traits().flag.is_some()
+            || !plan.config.target.failpoints().is_empty();
+        if is_disturbed || self.stage.workload.is_transactional() {
+            return Vec::new();
+        }
+        let starvation = monitor.starvation_during(0, u64::MAX);
+        let suspects = self.workers.tally.suspects().into_iter();
+        suspects.map(|(_, attempts)| doubted(attempts, starvation.as_deref())).collect()
+    }
+
+    fn streaks(&self, monitor: &Monitor<'_, UnderTest>) -> Vec<FailureStreak> {
+        let mut all = Vec::new();
+        for mut streak in self.workers.tally.take_streaks() {
+            if let (true, [first_ns, .., last_ns]) =
+                (streak.timed_out, &streak.failures.sent_ns[..])
+            {
+                streak.failures.doubt = monitor.starvation_during(*first_ns, *last_ns);
+            }
+            all.push(streak.failures);
+        }
+        all
     }
 
     /// Returns the unrequested exits by status.
@@ -104,4 +207,12 @@ impl Session<'_> {
         };
         exits.chunk_by(|one, other| one.status == other.status).map(merged).collect()
     }
+}
+
+/// A starved machine can explain a timeout, but not an error that came at once.
+fn doubted(mut attempts: Attempts, starvation: Option<&str>) -> Attempts {
+    if attempts.timed_out {
+        attempts.doubt = starvation.map(str::to_owned);
+    }
+    attempts
 }

@@ -47,12 +47,12 @@ async fn drive<'a>(
     fail_fast: Option<FailFast>,
 ) -> Result<Vec<String>, RunError> {
     let cluster = &session.stage.cluster;
-    session.warn_of_withheld();
     if session.stage.plan.ends_consistency_checks() {
         cluster.end_consistency_checks().boxed().await?;
     }
     let observers = Observers::begin(session).await?;
     let monitor = observers.monitor();
+    session.watch_client(monitor);
     let work_and_recover = async {
         let work = work(activity, session, &observers, fail_fast).boxed();
         let (worked, is_serving) = match monitor {
@@ -60,7 +60,8 @@ async fn drive<'a>(
             None => (work.await?, true),
         };
         let is_healthy = session.settle(worked.counted, monitor, is_serving).await;
-        session.probe_client(is_healthy && worked.unhealed.is_empty()).boxed().await;
+        let is_healed = is_healthy && worked.unhealed.is_empty();
+        session.probe_client(is_healed, worked.failed_load, monitor).boxed().await;
         Ok((worked.unhealed, is_healthy))
     };
     let mut unhealed = observers.follow(work_and_recover.boxed()).await?;
@@ -84,12 +85,11 @@ async fn work(
     let planned_ms = if activity.is_scripted() { None } else { Some(config.time_ms) };
     let (stop_sender, stop) = watch::channel(false);
     let observer_clients = observers.clients(&stop).await?;
-    if stage.workload.loads() {
-        let is_cluster_lost = session.load(&stop, !activity.is_scripted()).await?;
-        if is_cluster_lost {
-            recording.ended_early(EndedEarly::now(Duration::ZERO, planned_ms, Why::NotLoaded));
-            return Ok(Worked::default());
-        }
+    if stage.workload.loads()
+        && let Some(ended) = session.load(&stop, !activity.is_scripted()).boxed().await?
+    {
+        recording.ended_early(EndedEarly::now(Duration::ZERO, planned_ms, Why::NotLoaded));
+        return Ok(ended);
     }
 
     let time = planned_ms.map(Duration::from_millis);

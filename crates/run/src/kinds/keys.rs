@@ -2,6 +2,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
+use super::activity::Worked;
 use crate::{
     RunError,
     observers::{liveness::Monitor, mvcc_dump},
@@ -18,13 +19,13 @@ use tokio::sync::watch;
 const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
 
 impl Session<'_> {
-    /// Loads the keys. Returns true if a process of the cluster ended or hung meanwhile, so that
-    /// there is no sense in going on: the history says so, and no verdict on it will be valid.
+    /// Loads the keys. Returns the result of the work if it cannot begin, because the client failed
+    /// or a process of the cluster exited or hung. The history will show that, and not be valid.
     pub(super) async fn load(
         &self,
         stop_signal: &watch::Receiver<bool>,
         announces: bool,
-    ) -> Result<bool, RunError> {
+    ) -> Result<Option<Worked>, RunError> {
         let keys = self.stage.plan.config.workload.keys;
         self.progress.phase_of_operations("loading the keys", keys);
         let load_started = Instant::now();
@@ -38,21 +39,24 @@ impl Session<'_> {
         };
         self.lines(load_started);
         if self.stage.cluster.lost().is_some() {
-            return Ok(true);
+            return Ok(Some(Worked::default()));
         }
-        let Some(key) = missing.first() else {
+        let Some((key, error)) = missing.first() else {
             if announces {
                 self.announce(&format!("loaded the keys ({keys}), starting clients"));
             }
-            return Ok(false);
+            return Ok(None);
         };
         let failure = format!("cannot load the keys, including {}", Text(key.clone()));
         if !self.stage.cluster.paused().await.is_empty() {
             self.note_not_whole(failure).await;
-            return Ok(true);
+            return Ok(Some(Worked::default()));
+        }
+        if let Some(trial) = self.try_load(key).await {
+            return Ok(Some(Worked { failed_load: Some(trial), ..Worked::default() }));
         }
         Err(RunError::Loading(format!(
-            "{failure}; check whether the disk is full, and see the logs in {}",
+            "{failure} ({error:.300}); check whether the disk is full, and see the logs in {}",
             self.run.path().display()
         )))
     }

@@ -114,7 +114,8 @@ impl Session<'_> {
                 return Ok(Vec::new());
             }
         };
-        let totals = totals.map_err(targets::UnderTestError::Unsuited)?;
+        let mut totals = totals.map_err(targets::UnderTestError::Unsuited)?;
+        totals.client = self.tested_client();
         self.recording.nemesis_all(totals_events(&totals));
         if stop.0.load(Ordering::Relaxed) {
             let why = if is_interrupted { Why::Interrupted } else { Why::BrokenPromise };

@@ -89,6 +89,8 @@ pub struct Client {
     free_ns: u64,
     /// The error of its last operation.
     pub(crate) error: Option<String>,
+    /// The class of that error.
+    pub(crate) cause: Option<client::Cause>,
 }
 
 impl Recording {
@@ -127,6 +129,14 @@ impl Recording {
         let _ = self.redaction.set(redaction);
     }
 
+    /// Returns a client's error without what is private.
+    pub(crate) fn redacted(&self, mut error: String) -> String {
+        if let Some(redaction) = self.redaction.get() {
+            redaction.error(&mut error);
+        }
+        error
+    }
+
     /// Returns a copy of every event from now on, to the first caller. Unlike the recorder's
     /// listener, it does not lag behind.
     pub(crate) fn copies(&self) -> Receiver<RecordedEvent> {
@@ -161,7 +171,13 @@ impl Recording {
 
     /// Creates a client with a fresh id.
     pub fn client(self: &Arc<Self>) -> Client {
-        Client { id: self.fresh_id(), shared: Arc::clone(self), free_ns: 0, error: None }
+        Client {
+            id: self.fresh_id(),
+            shared: Arc::clone(self),
+            free_ns: 0,
+            error: None,
+            cause: None,
+        }
     }
 
     /// Switches recording off and on again. A history recorded meanwhile has gaps and is not
@@ -464,13 +480,12 @@ impl Client {
                 }
                 (Outcome::Ok(answer), None)
             }
-            client::RequestOutcome::NotApplied(error) => (Outcome::Fail, Some(error.message)),
-            client::RequestOutcome::Unknown(error) => (Outcome::Info, Some(error.message)),
+            client::RequestOutcome::NotApplied(error) => (Outcome::Fail, Some(error)),
+            client::RequestOutcome::Unknown(error) => (Outcome::Info, Some(error)),
         };
-        self.error.clone_from(&error);
-        if let Some((redaction, error)) = shared.redaction.get().zip(self.error.as_mut()) {
-            redaction.error(error);
-        }
+        self.cause = error.as_ref().map(|error| error.cause);
+        let error = error.map(|error| error.message);
+        self.error = error.clone().map(|error| shared.redacted(error));
         let clock = shared.clock;
         // A first attempt that succeeded adds nothing to the event, unless it names the store.
         let keeps_attempts =

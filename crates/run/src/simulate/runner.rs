@@ -19,12 +19,15 @@ use crate::{
     },
     recording::Recording,
     stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
-    workers::Workers,
+    workers::{Trials, Workers, reading_again::read_again},
 };
 use ::liveness::{Check, Setup, Timing};
 use futures::future::join_all;
 use histories::{Key, Recorder, RecorderOptions, What};
-use judge::measurements::ended_early::{EndedEarly, Why};
+use judge::{
+    checks::client::{ClientReport, Recovery},
+    measurements::ended_early::{EndedEarly, Why},
+};
 use nemesis::{NemesisReport, Observer};
 use plan::Branch;
 use run_directory::RunDirectory;
@@ -100,8 +103,26 @@ impl SimulatedRun<'_> {
             self.recover(&workers.recording).await;
         }
         self.stage.count(&workers.recording, false, COUNT_WITHIN).await;
+        if report.unhealed.is_empty() && !workers.tally.suspects().is_empty() {
+            Box::pin(self.repeat_failures(workers)).await;
+        }
         Box::pin(workers.read_expired()).await;
         Ok(report.unhealed)
+    }
+
+    /// Records whether the requests that mostly failed do so on the recovered cluster too.
+    async fn repeat_failures(&self, workers: &Workers) {
+        let Workers { recording, libraries, .. } = workers;
+        recording.nemesis(ClientReport::invocation());
+        let mut trials = Trials::new(workers, None);
+        let requests = trials.of_suspects().await;
+        let written = Vec::from_iter(trials.written);
+        let timeout = self.stage.count_op_timeout();
+        read_again(&written, &*libraries.busy, &mut recording.client(), timeout, COUNT_WITHIN)
+            .await;
+        let report =
+            ClientReport { recovery: Recovery::OwnClient, requests, ..ClientReport::default() };
+        recording.nemesis(report.completion());
     }
 
     fn timing(&self) -> Timing {
@@ -143,9 +164,9 @@ impl SimulatedRun<'_> {
                     return Ok(None);
                 }
             };
-            if let Some(key) = missing.first() {
+            if let Some((key, error)) = missing.first() {
                 let key = String::from_utf8_lossy(key);
-                return Err(RunError::Loading(format!("cannot load the key {key}")));
+                return Err(RunError::Loading(format!("cannot load the key {key} ({error})")));
             }
         }
         let observer: Arc<dyn Observer> =

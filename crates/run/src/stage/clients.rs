@@ -4,7 +4,7 @@ use super::{ClusterUnderTest, Stage, transactional_options};
 use crate::{
     recording::Recording,
     stage::{table_rows::as_rows, transaction_features},
-    workers::{Libraries, Workers},
+    workers::{Libraries, Tally, Workers},
 };
 use client::{DirectTransactions, RawKv};
 use histories::fault::ModeEffect;
@@ -51,7 +51,10 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
                 .contains(&transactions::TransactionOption::ShortWaits),
             load_batch: self.load_batch(),
             backs_off: self.plan.has_chasers() && self.plan.config.workload.rate.is_none(),
-            served: Arc::default(),
+            tally: Arc::new(Tally::new(
+                self.workload.region_bounds(self.plan.config.cluster.regions),
+            )),
+            instances: Arc::default(),
             quiet_until_ns: Arc::default(),
             contended: self.plan.has_contended_keys().then(|| {
                 let config = Workload::contended(&self.plan.config);

@@ -15,7 +15,7 @@ const SUCCEEDS_WITHIN: Duration = Duration::from_secs(15);
 impl Workers {
     /// If the workload wrote TTLs, writes one more, outwaits it, and uses each kind of read.
     pub(crate) async fn read_expired(&self) {
-        let (served, put) = (self.served().clone(), OperationName::PutTtl.name());
+        let (served, put) = (self.tally.served(), OperationName::PutTtl.name());
         if !served.contains(put) || !self.complete(put).await {
             return;
         }
@@ -29,7 +29,7 @@ impl Workers {
 
     /// Sends requests of one kind until one succeeds. Returns false if none did in time.
     async fn complete(&self, kind: &str) -> bool {
-        let (began, library) = (Instant::now(), &*self.libraries.busy);
+        let (began, library) = (Instant::now(), &*self.busy_instances()[0]);
         while began.elapsed() < SUCCEEDS_WITHIN {
             let mut client = self.recording.client();
             let Some(mut next) = self.workload.request_of(kind, client.id()) else { break };

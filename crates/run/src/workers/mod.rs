@@ -13,18 +13,21 @@ pub(crate) mod counting;
 mod expiry;
 pub(crate) mod gc;
 mod old_routes;
+mod progress;
 pub(crate) mod reading_again;
 mod recovery;
+mod trials;
 
 pub(crate) use chasers::Chasers;
 pub(crate) use old_routes::OldRoutes;
+pub(crate) use progress::Tally;
 pub(crate) use recovery::RecoveryProbe;
+pub(crate) use trials::Trials;
 
 use crate::recording::{Client, Recording, service_meter::Stopwatch};
-use client::{RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
+use client::{Cause, RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
-use parking_lot::{Mutex, MutexGuard};
 use plan::config;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -52,6 +55,8 @@ pub fn replica_read(planned: config::ReplicaRead) -> ReadFrom {
 const AFTER_FAILURE: Duration = Duration::from_millis(20);
 /// The number of tries of one key before the whole load gives up.
 const LOAD_TRIES_MAX: u32 = 15;
+/// The same for a program of which so many processes have not responded.
+const LOAD_HANGS_MAX: usize = 3;
 /// The shortest time that one operation of the load may take: a short `--op-timeout` is about the
 /// clients' work, and on a busy machine it would keep the keys from being loaded at all.
 const LOAD_OP_TIMEOUT_MIN: Duration = Duration::from_secs(10);
@@ -143,18 +148,46 @@ pub struct Workers {
     /// True if the busy clients slow down while responses are slow. A saturated machine stretches a
     /// change of a region beyond the stall that it should meet.
     pub backs_off: bool,
-    /// The [kinds](Request::kind) of requests that the plan's client has completed.
-    pub served: Arc<Mutex<BTreeSet<&'static str>>>,
+    /// What the plan's client has achieved.
+    pub(crate) tally: Arc<Tally>,
+    /// See [`Self::busy_instances`].
+    pub(crate) instances: Arc<OnceLock<Vec<Arc<dyn RawKv>>>>,
 }
 
 impl Workers {
-    fn served(&self) -> MutexGuard<'_, BTreeSet<&'static str>> {
-        self.served.lock()
+    /// The parts of the busy clients' library that have their own routes, such as processes. Each
+    /// busy client keeps to one, so that those that work cannot hide one that is stuck.
+    fn busy_instances(&self) -> &[Arc<dyn RawKv>] {
+        self.instances.get_or_init(|| {
+            let parts = self.libraries.busy.take_instances();
+            if parts.is_empty() { vec![Arc::clone(&self.libraries.busy)] } else { parts }
+        })
+    }
+
+    /// Executes a request of the workload with an instance of the plan's client, and counts it.
+    async fn counted_request(
+        &self,
+        client: &mut Client,
+        (instance, library): (u32, &dyn RawKv),
+        next: Request,
+        timeout: Duration,
+    ) -> (Operation, Outcome) {
+        let sent = self.tally.sending(&next, instance, self.recording.now_ns(), timeout);
+        let (operation, outcome) = request(client, library, None, next, timeout).await;
+        // The request never reached a program whose process the tester was still replacing.
+        let is_unsent =
+            library.supervisor().is_some() && client.cause == Some(Cause::DeadlineBeforeSending);
+        match &client.error {
+            None => self.tally.succeeded(sent),
+            Some(_) if is_unsent => {}
+            Some(error) => self.tally.failed(sent, error, self.recording.now_ns()),
+        }
+        (operation, outcome)
     }
 
     /// Loads every key once, all busy clients together. Ends early when keys cannot be loaded, and
-    /// returns those.
-    pub async fn load(&self, stop: &watch::Receiver<bool>) -> Vec<Key> {
+    /// returns those, each with its last error.
+    pub async fn load(&self, stop: &watch::Receiver<bool>) -> Vec<(Key, String)> {
         let next = Arc::new(AtomicUsize::new(0));
         let mut tasks = JoinSet::new();
         for worker in 0..self.busy_clients {
@@ -169,7 +202,7 @@ impl Workers {
         worker: u32,
         next: &AtomicUsize,
         stop: &watch::Receiver<bool>,
-    ) -> Vec<Key> {
+    ) -> Vec<(Key, String)> {
         let mut client = self.recording.client();
         let mut generator = self.workload.generator(worker);
         let mut missing = Vec::new();
@@ -189,8 +222,11 @@ impl Workers {
                 if matches!(outcome, Outcome::Ok(_)) {
                     break;
                 }
-                if tries == LOAD_TRIES_MAX || *stop.borrow() {
-                    missing.extend_from_slice(keys);
+                let overdue = library.supervisor().map_or(0, |own| own.overdue().len());
+                let hangs = overdue.min(tries as usize) >= LOAD_HANGS_MAX;
+                if tries == LOAD_TRIES_MAX || hangs || *stop.borrow() {
+                    let error = client.error.take().unwrap_or_default();
+                    missing.extend(keys.iter().map(|key| (key.clone(), error.clone())));
                     // Gives no further key to any client.
                     next.store(self.workload.keys().len(), Ordering::Relaxed);
                     break;
@@ -264,9 +300,11 @@ impl Workers {
         let mut client = self.recording.client();
         let lone = self.libraries.lone.as_ref().filter(|_| worker == 0);
         let contended = self.contended.as_ref().filter(|_| worker % 3 == 1);
+        let instances = self.busy_instances();
+        let instance = worker % instances.len() as u32;
         let (workload, library) = match contended {
             Some((workload, library)) => (workload, library.as_ref()),
-            None => (&self.workload, lone.unwrap_or(&self.libraries.busy).as_ref()),
+            None => (&self.workload, lone.unwrap_or(&instances[instance as usize]).as_ref()),
         };
         // The load already drew from the first streams.
         let mut generator = workload.generator(1_000 + worker);
@@ -301,13 +339,14 @@ impl Workers {
             };
             stopwatch.send(late);
             let next = generator.next(client.id());
-            let kind = (lone.is_none() && contended.is_none()).then(|| next.kind());
             let sent = Instant::now();
-            let (operation, outcome) =
-                request(&mut client, library, None, next, self.op_timeout).await;
+            let (operation, outcome) = if lone.is_none() && contended.is_none() {
+                self.counted_request(&mut client, (instance, library), next, self.op_timeout).await
+            } else {
+                request(&mut client, library, None, next, self.op_timeout).await
+            };
             if let Outcome::Ok(answer) = &outcome {
                 stopwatch.stop(true);
-                self.served().extend(kind);
                 generator.observe(&operation, answer);
             }
             if !matches!(outcome, Outcome::Ok(_)) {
@@ -367,10 +406,10 @@ impl Workers {
                 let fresh = self.recording.fresh_key(generator.between(0, u64::MAX));
                 let of_fresh_key = fresh.filter(|_| generator.between(1, 100) <= FRESH_PERCENT);
                 let read = generator.next_read(of_fresh_key);
-                let (begun, kind) = (Instant::now(), read.kind());
-                let (_, outcome) =
-                    request(&mut client, library, None, read, self.idle_op_timeout).await;
-                self.served().extend(matches!(outcome, Outcome::Ok(_)).then_some(kind));
+                let begun = Instant::now();
+                let (_, outcome) = self
+                    .counted_request(&mut client, (worker, library), read, self.idle_op_timeout)
+                    .await;
                 let late = begun.elapsed() >= LATE;
                 match outcome {
                     Outcome::Ok(_) if late => reads_left = READS_AFTER_LATE,

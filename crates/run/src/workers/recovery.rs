@@ -3,11 +3,12 @@
 //! Each instance must read keys across the range, and each busy one must complete every kind of
 //! request that succeeded during the run. After a failure the tester's own client, the control,
 //! sends the same request. Time counts against an instance only while the control succeeds.
+//! In the same way it waits for the processes that missed a deadline.
 
-use super::{Workers, request};
-use client::{RawKv, Supervisor};
+use super::{Workers, request, trials::written_keys};
+use client::{RawKv, RequestOutcome, Supervisor};
 use futures::future::join_all;
-use histories::{Key, Operation, Outcome};
+use histories::{Key, Outcome};
 use judge::checks::client::Recovery;
 use nemesis::awake::Instant;
 use parking_lot::Mutex;
@@ -59,20 +60,46 @@ impl<'a> RecoveryProbe<'a> {
         Self { workers, control, timeout, patience, written: Mutex::default() }
     }
 
-    pub async fn run(&self, regions: usize) -> Recovery {
-        if self.workers.served().is_empty() {
+    /// Waits until every instance serves.
+    pub async fn await_recovery(&self, regions: usize) -> Recovery {
+        if self.workers.tally.served().is_empty() {
             return Recovery::NeverServed;
         }
         let reads = self.reads(regions.clamp(KEYS_MIN, KEYS_MAX));
-        match self.await_successes(self.instances(&reads)).await {
-            Recovery::Served => self.await_overdue(&reads).await,
-            other => other,
-        }
+        self.await_successes(self.instances(&reads)).await
     }
 
-    /// The keys that its transactions wrote.
-    pub fn into_written_keys(self) -> Vec<Key> {
-        Vec::from_iter(self.written.into_inner())
+    /// Waits for the processes that were replaced because they missed a deadline. Returns `None`
+    /// once all have responded. A paused one may now repeat its write, so no raw read may follow.
+    pub async fn await_overdue(&self) -> Option<Recovery> {
+        let supervisors = || self.workers.libraries.supervisors();
+        supervisors().for_each(Supervisor::resume_overdue);
+        let mut waited = Duration::ZERO;
+        let mut unserved = Duration::ZERO;
+        while unserved < self.patience {
+            let overdue: Vec<_> = supervisors().flat_map(Supervisor::overdue).collect();
+            let request = *overdue.first()?;
+            if waited >= self.patience {
+                return Some(Recovery::Hanging {
+                    processes: overdue.len(),
+                    request: request.to_owned(),
+                    waited_s: waited.as_secs(),
+                });
+            }
+            let began = Instant::now();
+            sleep(BETWEEN_ROUNDS).await;
+            if self.cluster_serves_reads().await {
+                waited += began.elapsed();
+            } else {
+                unserved += began.elapsed();
+            }
+        }
+        Some(Recovery::ClusterDown)
+    }
+
+    /// The keys that its transactions have written.
+    pub fn written_keys(&self) -> BTreeSet<Key> {
+        self.written.lock().clone()
     }
 
     fn reads(&self, count: usize) -> Vec<Task<'a>> {
@@ -88,26 +115,20 @@ impl<'a> RecoveryProbe<'a> {
     }
 
     fn instances(&self, reads: &[Task<'a>]) -> Vec<Instance<'a>> {
-        let (served, libraries) = (self.workers.served(), &self.workers.libraries);
+        let served = self.workers.tally.served();
         let reads: Vec<Task> =
             reads.iter().copied().filter(|it| served.contains(it.kind)).collect();
-        let all =
+        let all: Vec<Task> =
             served.iter().map(|&kind| Task { kind, key: None }).chain(reads.clone()).collect();
-        let idle = libraries.idle.iter().map(|library| (library, &reads));
-        let instances =
-            [(&libraries.busy, &all)].into_iter().chain(idle).flat_map(|(whole, tasks)| {
-                let mut parts = whole.take_instances();
-                if parts.is_empty() {
-                    parts.push(Arc::clone(whole));
-                }
-                parts.into_iter().map(|library| Instance {
-                    library,
-                    tasks: tasks.clone(),
-                    tries: 0,
-                    waited: Duration::ZERO,
-                    error: String::new(),
-                })
-            });
+        let busy = self.workers.busy_instances().iter().map(|library| (library, &all));
+        let idle = self.workers.libraries.idle.iter().map(|library| (library, &reads));
+        let instances = busy.chain(idle).map(|(library, tasks)| Instance {
+            library: Arc::clone(library),
+            tasks: tasks.clone(),
+            tries: 0,
+            waited: Duration::ZERO,
+            error: String::new(),
+        });
         instances.collect()
     }
 
@@ -148,25 +169,22 @@ impl<'a> RecoveryProbe<'a> {
         Recovery::ClusterDown
     }
 
-    /// Waits for the processes that were replaced because they missed a deadline.
-    async fn await_overdue(&self, reads: &[Task<'a>]) -> Recovery {
-        let (mut waited, mut unserved) = (Duration::ZERO, Duration::ZERO);
-        while unserved < self.patience {
-            let processes = self.workers.libraries.supervisors().map(Supervisor::overdue).sum();
-            if processes == 0 {
-                return Recovery::Served;
-            }
-            if waited >= self.patience {
-                return Recovery::Hanging { processes, waited_s: waited.as_secs() };
-            }
-            let began = Instant::now();
-            if self.cluster_serves(reads).await {
-                waited += began.elapsed();
+    /// Returns true if the control reads a few keys. The history gets no raw read.
+    async fn cluster_serves_reads(&self) -> bool {
+        let keys = self.workers.workload.keys();
+        let timeout = self.workers.op_timeout / 2;
+        for key in keys.iter().step_by(keys.len().div_ceil(KEYS_MIN).max(1)) {
+            let is_served = if let Request::Single(read) = self.read(key) {
+                matches!(self.control.execute(&read, timeout).await.outcome, RequestOutcome::Ok(_))
             } else {
-                unserved += began.elapsed();
+                let task = Task { kind: self.read(key).kind(), key: Some(key) };
+                self.send(self.control, task, timeout).await.is_ok()
+            };
+            if !is_served {
+                return false;
             }
         }
-        Recovery::ClusterDown
+        true
     }
 
     /// Runs an instance's tasks until one fails.
@@ -204,10 +222,7 @@ impl<'a> RecoveryProbe<'a> {
         let drawn = || self.workers.workload.request_of(task.kind, client.id());
         let Some(next) = task.key.map(|key| self.read(key)).or_else(drawn) else { return Ok(()) };
         let (operation, outcome) = request(&mut client, library, None, next, timeout).await;
-        if let Operation::Transaction(it) = operation {
-            let keys = it.steps.iter().filter(|it| !it.is_read()).map(|it| it.key().clone());
-            self.written.lock().extend(keys);
-        }
+        self.written.lock().extend(written_keys(&operation));
         match outcome {
             Outcome::Ok(_) => Ok(()),
             Outcome::Fail | Outcome::Info => Err(client.error.unwrap_or_default()),

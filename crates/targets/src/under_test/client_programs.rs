@@ -125,6 +125,14 @@ impl ChildProcess for Ended {
         // The caller quotes the log as soon as it has a status.
         status.inspect(|_| self.await_last_lines())
     }
+
+    fn pause(&self) {
+        let _ = killpg(Pid::from_raw(self.id().cast_signed()), Signal::SIGSTOP);
+    }
+
+    fn resume(&self) {
+        let _ = killpg(Pid::from_raw(self.id().cast_signed()), Signal::SIGCONT);
+    }
 }
 
 impl Drop for Ended {

@@ -54,12 +54,14 @@ impl Draft {
         Self { mode: if is_stale { Mode::Stale(ms) } else { self.mode }, ..self }
     }
 
+    pub(crate) fn only_reads(&self) -> bool {
+        matches!(self.then, Then::Nothing | Then::Reread) && self.steps.iter().all(Step::is_read)
+    }
+
     /// Its kind, for [`crate::Request::kind`].
     pub(crate) fn kind(&self) -> &'static str {
-        let only_reads = matches!(self.then, Then::Nothing | Then::Reread)
-            && self.steps.iter().all(Step::is_read);
         match self.mode {
-            Mode::Optimistic if only_reads => "read-only transaction",
+            Mode::Optimistic if self.only_reads() => "read-only transaction",
             Mode::Optimistic => "optimistic transaction",
             Mode::Pessimistic => "pessimistic transaction",
             Mode::Stale(_) => "stale read",

@@ -7,6 +7,7 @@ use super::{
     },
     *,
 };
+use findings::progress::Scope;
 use plan::episodes::episode::Fate;
 
 /// The symptom of a put of v1, a put of v2 with this response, and gets with these.
@@ -75,4 +76,30 @@ fn its_sequences_have_only_its_calls_and_errors_that_a_store_can_send() {
     }
     assert!(steps().any(|step| step.errors.fates.len() == 2));
     assert!(steps().any(|step| step.errors.pd_refuses));
+}
+
+#[test]
+fn a_failed_write_counts_against_a_library_only_without_an_injected_error() {
+    let batch = json!({"step": "batch-put", "count": 2, "bytes": 8});
+    let sequence = sequence("v1", json!([batch, {"step": "split", "key": 1}, batch]));
+    let counts = |library: Option<&str>, has_errors: bool| {
+        let call = |step: usize, response| Call {
+            step,
+            client: 0,
+            verb: Verb::BatchPut,
+            keys: 0..2,
+            id: 1,
+            time_us: 0..1,
+            response,
+            errors: Errors { fates: vec![Fate::Lost; has_errors.into()], ..Errors::default() },
+        };
+        let calls = vec![call(0, Response::Done), call(2, Response::Unknown("no".into()))];
+        let trace = Trace { calls, library: library.map(Into::into), ..Trace::default() };
+        let mut all = Vec::new();
+        super::super::attempts::count(&mut all, &sequence, &trace);
+        all.into_iter().map(|own| (own.scope, own.ok, own.failed)).collect::<Vec<_>>()
+    };
+    assert_eq!(counts(Some("own"), false), [(Scope::Any, 1, 0), (Scope::Across, 0, 1)]);
+    assert_eq!(counts(Some("own"), true), [(Scope::Any, 1, 0)]);
+    assert_eq!(counts(None, false), [(Scope::Any, 1, 0)]);
 }

@@ -1,7 +1,7 @@
 //! Gives each read path of a concurrent run its result. A path that served must serve after healing.
 
 use crate::{
-    checks::check::{Facts, Outcome, missing, stall, vacuous},
+    checks::check::{FRUITLESS_ATTEMPTS, Facts, Outcome, missing, never_worked, stall, vacuous},
     excuses::{Claim, Premise},
     records::{
         migrate::clients_of_paths,
@@ -56,7 +56,7 @@ impl Reads {
     ) {
         let mut own_reason = report.vacuous.clone();
         let has_exit = facts.exits().any(|it| it.covers(at_ns) == Some(true));
-        for (path, PathReport { client, end, lacking }) in self.paths(report, at_ns) {
+        for (path, PathReport { client, end, lacking, failures }) in self.paths(report, at_ns) {
             let reads = report.counts.get(&path).copied().unwrap_or(0);
             let sentence = |detail: &str| format!("--read-paths {path} {detail}");
             let (status, detail, claim) = match end {
@@ -66,7 +66,13 @@ impl Reads {
                 _ if reads == 0 => {
                     let detail = "served no read";
                     let why = own_reason.take().unwrap_or_else(|| sentence(detail));
-                    (Status::NotTested, detail.into(), Some(Claim::from(vacuous(why))))
+                    let has_failed = failures >= Some(FRUITLESS_ATTEMPTS) && lacking.is_empty();
+                    let finding = if has_failed && !has_exit {
+                        never_worked(&path, why)
+                    } else {
+                        vacuous(why)
+                    };
+                    (Status::NotTested, detail.into(), Some(Claim::from(finding)))
                 }
                 PathEnd::Served => (Status::Passed, counted(reads, "read"), None),
                 PathEnd::Failed { tried_ms, error, doubt } => {

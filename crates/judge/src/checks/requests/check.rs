@@ -9,6 +9,7 @@ use crate::{
     Verdict,
     checks::{
         check::{Check, Facts, Outcome, announced, missing, vacuous},
+        client,
         end::NAME as END_CHECK,
     },
     excuses::{Claim, Premise},
@@ -103,6 +104,11 @@ impl Check for RequestCheck {
         };
         let mut unmet = unmet(&asks, &results);
         unmet.retain(|it| run.findings.iter().all(|own| own.detail() != it.detail()));
+        // The trials cover only the plan's client, and earlier releases made none.
+        let is_explained = run.findings.iter().any(|own| own.check == client::NAME);
+        if facts.header.fields.contains_key("concurrency") && !is_explained {
+            unmet.extend(self.operations.fruitless());
+        }
         Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64).reporting(
             |verdict| {
                 verdict.requests = results;

@@ -4,11 +4,16 @@
 //! figures of a kind that was tested are those of the summary: all operations after the load.
 
 use super::ask::{Ask, Evidence};
-use findings::Topic;
+use crate::{
+    checks::check::{FRUITLESS_ATTEMPTS, never_worked},
+    records::quoted,
+};
+use findings::{Finding, Topic};
 use histories::{
     AnswerRef, EventRef, FaultStep, Operation, OperationRef, OutcomeRef, WhatRef,
     transaction::{Mode, Step},
 };
+use std::collections::BTreeMap;
 
 /// A kind that nobody named is required if it failed at least this often, and if the other
 /// operations' failures make that less likely than [`BY_CHANCE`].
@@ -35,6 +40,8 @@ pub(super) struct Operations {
     after_load: Vec<(&'static str, Count)>,
     /// `None` until the workload begins.
     is_working: Option<bool>,
+    /// The first error of each kind in the workload.
+    errors: BTreeMap<&'static str, String>,
 }
 
 impl Operations {
@@ -65,6 +72,9 @@ impl Operations {
                 let names = [(!is_refused).then_some(kind), variant(operation)];
                 for name in names.into_iter().flatten() {
                     count(&mut self.kinds, name, is_ok);
+                    if let Some(error) = event.error {
+                        self.errors.entry(name).or_insert_with(|| quoted(error));
+                    }
                 }
                 self.has_worked |= is_ok;
             }
@@ -90,17 +100,32 @@ impl Operations {
 
     /// Returns a request for each kind that the workload sent.
     pub fn asks(&self) -> Vec<Ask> {
-        let working = self.kinds.iter().filter(|it| it.1.ok > 0).map(|it| it.1.all).sum::<u64>();
-        let ok = self.kinds.iter().map(|it| it.1.ok).sum::<u64>();
-        let failing = 1.0 - ok as f64 / (working + 1) as f64;
         let ask = |(name, count): &(&str, Count)| {
-            Ask::new(Topic::Operation, *name, Evidence::Operation).required_if(
-                count.all >= ATTEMPTS_MIN && failing.powf(count.all as f64) < BY_CHANCE,
-            )
+            Ask::new(Topic::Operation, *name, Evidence::Operation).required_if(self.suffice(*count))
         };
         let mut all: Vec<Ask> = self.kinds.iter().map(ask).collect();
         all.sort_by(|a, b| a.name.cmp(&b.name));
         all
+    }
+
+    /// Returns a finding for the first kind that always failed while others succeeded.
+    pub fn fruitless(&self) -> Option<Finding> {
+        let is_fruitless = |(name, count): &&(&str, Count)| {
+            self.after_load.iter().all(|(own, all)| own != name || all.ok == 0)
+                && count.all >= FRUITLESS_ATTEMPTS
+                && self.suffice(*count)
+        };
+        let (name, count) = self.kinds.iter().find(is_fruitless)?;
+        let error = self.errors.get(name).map_or_default(|error| format!(": {error}"));
+        Some(never_worked(name, format!("all {} attempts of {name} failed{error}", count.all)))
+    }
+
+    /// Returns true if one of so many attempts had to succeed, given how often others failed.
+    fn suffice(&self, count: Count) -> bool {
+        let working = self.kinds.iter().filter(|it| it.1.ok > 0).map(|it| it.1.all).sum::<u64>();
+        let ok = self.kinds.iter().map(|it| it.1.ok).sum::<u64>();
+        let failing = 1.0 - ok as f64 / (working + 1) as f64;
+        count.all >= ATTEMPTS_MIN && failing.powf(count.all as f64) < BY_CHANCE
     }
 }
 

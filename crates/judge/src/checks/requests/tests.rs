@@ -7,6 +7,7 @@ use crate::{
     merge::parts::Merged,
 };
 use findings::{
+    Gap,
     Status::{self, Failed, NotTested, Passed},
     Topic,
 };
@@ -93,9 +94,22 @@ fn an_unnamed_operation_that_always_fails_is_not_hidden_by_the_load() {
         let sent = [operations("get", "ok", 20), operations("put", "fail", failures)].concat();
         let run = Run::new(json!({ "concurrency": 1 }), &[&traffic(), &work[..1], &sent]).assess();
         assert_eq!([status(&run, "get"), status(&run, "put")], [Passed, NotTested]);
-        run.result()
+        (run.result() != RunVerdict::Valid).then(|| Gap::of(&run.findings).0)
     };
-    assert_eq!([verdict(2), verdict(20)], [RunVerdict::Valid, RunVerdict::Unknown]);
+    assert_eq!([2, 20, 30].map(verdict), [None, Some(Gap::TooShort), Some(Gap::Unexplained)]);
+}
+
+#[test]
+fn a_mode_that_was_tried_often_and_never_worked_is_not_too_short() {
+    for (tries, staleness_ms, expected) in
+        [(3, 0, Gap::TooShort), (300, 0, Gap::Unexplained), (300, 10, Gap::TooShort)]
+    {
+        let mode = json!({ "name": "--replica-read", "times": 0, "tries": tries });
+        let header = json!({ "transactions": { "read-staleness-ms": staleness_ms } });
+        let mut run = Run::new(header, &[&traffic(), &nemesis(9, "mode-effect", mode)]).assess();
+        run.findings.retain(|finding| finding.check == "modes");
+        assert_eq!(Gap::of(&run.findings).0, expected);
+    }
 }
 
 #[test]

@@ -70,9 +70,15 @@ impl Machine {
 
     /// The conditions from a time until now.
     pub(super) fn since(&self, begin_ns: u64) -> Conditions {
+        self.during(begin_ns, u64::MAX)
+    }
+
+    /// The conditions from a time until the first sample after another.
+    pub(super) fn during(&self, begin_ns: u64, end_ns: u64) -> Conditions {
         let (mut conditions, samples) = (Conditions::default(), self.samples.lock());
         let first = samples.partition_point(|it| it.at_ns < begin_ns).saturating_sub(1);
-        let late = samples.iter().skip(first + 1).map(|it| it.late_ms);
+        let last = samples.partition_point(|sample| sample.at_ns < end_ns);
+        let late = samples.iter().take(last + 1).skip(first + 1).map(|it| it.late_ms);
         let earlier = samples.iter().take(first + 1).rev();
         let recent = earlier.take_while(|it| it.at_ns + AFTERMATH_NS > begin_ns);
         let recent = recent.map(|it| it.late_ms).filter(|ms| *ms >= LONG_STALL_MS);
@@ -82,7 +88,7 @@ impl Machine {
             .lock()
             .map(|it| it.elapsed().saturating_sub(SAMPLE_EVERY).as_millis() as u64);
         conditions.stall_ms = late.chain(recent).chain(unsampled).max().unwrap_or_default();
-        if let Some((first, last)) = samples.get(first).zip(samples.back()) {
+        if let Some((first, last)) = samples.get(first).zip(samples.get(last).or(samples.back())) {
             let percent = |us: u64| us * 100_000 / (last.at_ns - first.at_ns).max(1);
             conditions.cpu_percent = percent(last.cpu_us.saturating_sub(first.cpu_us));
             conditions.io_percent = percent(last.io_us.saturating_sub(first.io_us));

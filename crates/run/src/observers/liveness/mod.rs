@@ -148,6 +148,22 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
         self.machine.since(begin_ns).starvation().or(assumed)
     }
 
+    /// Says what the machine lacked in this time.
+    pub(crate) fn starvation_during(&self, begin_ns: u64, end_ns: u64) -> Option<String> {
+        self.machine.during(begin_ns, end_ns).starvation()
+    }
+
+    /// The shortest time that a failover may get.
+    pub(crate) fn failover_bound(&self) -> Duration {
+        Duration::from_millis(self.setup.lock().failover_bound(false).ms)
+    }
+
+    /// Returns true if the nemesis has injected a fault, or had PD change the cluster.
+    pub(crate) fn has_seen_faults(&self) -> bool {
+        let activity = self.activity.borrow();
+        activity.hurts + activity.heals > 0
+    }
+
     fn record(&self, observation: &Observation) {
         self.recording.nemesis_all(observation.events());
     }

@@ -49,11 +49,13 @@ impl Tally {
 
 pub(super) fn report(tallies: &[Tally]) -> ObserverReport {
     let (mut report, mut clients) = (ObserverReport::default(), Vec::new());
-    for Tally { path, client, reads, first_flaw, last_error, end, lacking, .. } in tallies {
+    for Tally { path, client, reads, failures, first_flaw, last_error, end, lacking, .. } in tallies
+    {
         let path = path.name();
         report.counts.insert(path.into(), *reads);
         let mut ended = PathReport::new(Some(*client), end.clone());
         ended.lacking.clone_from(lacking);
+        ended.failures = (*reads == 0).then_some(*failures);
         report.paths.insert(path.into(), ended);
         clients.push(format!("client {client} used {path}"));
         report.findings.extend(first_flaw.clone().map(|flaw| {

@@ -3,6 +3,7 @@
 //! The time is tokio's and paused: it jumps to the next timer, so no test waits in real time.
 
 mod chasers;
+mod progress;
 mod recovery;
 mod versions;
 
@@ -155,7 +156,8 @@ fn bench(
     let workers = Workers {
         are_in_step: false,
         contended: None,
-        served: Arc::default(),
+        tally: Arc::default(),
+        instances: Arc::default(),
         quiet_until_ns: Arc::default(),
         load_batch: 1,
         has_lulls: false,
@@ -181,7 +183,7 @@ impl Bench {
     async fn work(self, load: bool, length: Duration) -> Vec<Event> {
         let (switch, stop) = watch::channel(false);
         if load {
-            assert_eq!(self.workers.load(&stop).await, Vec::<Key>::new());
+            assert_eq!(self.workers.load(&stop).await, []);
         }
         let work = self.workers.work(&stop);
         let end = async {
@@ -322,7 +324,10 @@ async fn a_key_that_cannot_be_loaded_is_named_and_ends_the_load() {
     let (_switch, stop) = watch::channel(false);
     let missing = bench.workers.load(&stop).await;
     let keys = bench.workers.workload.keys();
-    assert!(!missing.is_empty() && missing.iter().all(|key| keys.contains(key)));
+    assert!(
+        !missing.is_empty()
+            && missing.iter().all(|(key, error)| keys.contains(key) && error == "mishap")
+    );
     let busy = bench.workers.busy_clients as usize;
     assert!(missing.len() <= busy, "{} keys were tried by {busy} clients", missing.len());
 }

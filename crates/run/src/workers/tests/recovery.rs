@@ -10,7 +10,7 @@ const FOREVER_S: u64 = 1 << 20;
 struct Failing(&'static str, Instant);
 
 /// A client with several instances.
-struct Pool(Vec<Arc<dyn RawKv>>);
+pub(super) struct Pool(pub Vec<Arc<dyn RawKv>>);
 
 fn failing(kind: &'static str, for_s: u64) -> Arc<dyn RawKv> {
     Arc::new(Failing(kind, Instant::now() + Duration::from_secs(for_s)))
@@ -59,10 +59,13 @@ async fn a_client_is_stuck_only_if_it_keeps_failing_what_the_cluster_serves() {
         let busy = Pool(vec![failing(kind, 0), failing(kind, busy_s)]);
         let mut bench = bench(WorkloadName::Register, busy, Vec::new(), None);
         bench.workers.libraries.idle.push(failing(kind, idle_s));
-        bench.workers.served().extend(["get", "put"]);
+        for kind in ["get", "put"] {
+            let request = bench.workers.workload.request_of(kind, 0).expect(kind);
+            bench.workers.tally.succeeded(bench.workers.tally.sending(&request, 0, 0, OP_TIMEOUT));
+        }
         let control = failing(kind, cluster_s);
         let probe =
             RecoveryProbe::new(&bench.workers, &*control, OP_TIMEOUT, Duration::from_mins(1));
-        assert_eq!(probe.run(1).await, expected, "{kind} {busy_s} {idle_s} {cluster_s}");
+        assert_eq!(probe.await_recovery(1).await, expected, "{kind} {busy_s} {idle_s} {cluster_s}");
     }
 }

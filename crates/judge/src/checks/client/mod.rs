@@ -1,0 +1,144 @@
+//! A client must achieve what the cluster can serve: it must not crash or hang, mostly fail a kind
+//! of request, or keep failing after a failover or after healing.
+//!
+//! The evidence is a run's [`ClientReport`], which a header with [`FIELD`] promises, or the totals
+//! of a search. The tester's own client gets a report only if some of its requests mostly failed.
+
+mod claims;
+mod report;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use claims::FAILING_REQUESTS;
+pub use report::{ClientExit, ClientReport, Recovery};
+
+use crate::{
+    checks::check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
+};
+use findings::{Finding, Kind, Requested, Severity, Status, Topic};
+use histories::{EventRef, Header, Process, WhatRef};
+use serde::Deserialize;
+
+/// The name of the check and of its result.
+pub const NAME: &str = "client";
+/// The header field that promises the report, and the name of its event.
+pub const FIELD: &str = crate::measurements::traffic::PROBE;
+
+/// Finds the report, and turns it into findings.
+#[derive(Default)]
+pub(crate) struct ClientCheck {
+    report: Option<ClientReport>,
+    recorded_ns: u64,
+    /// The faults, and the times at which regions did not serve.
+    cluster: liveness::Checker,
+}
+
+impl Check for ClientCheck {
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, FIELD, "the client's recovery after healing")
+    }
+
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+        if event.process != Process::Nemesis {
+            return Ok(());
+        }
+        self.cluster.observe(event)?;
+        if let WhatRef::FaultComplete(step) = event.what
+            && step.step.name() == FIELD
+        {
+            let malformed = |error| format!("event {}: {FIELD}: {error}", event.index);
+            self.report = Some(ClientReport::deserialize(step.value()).map_err(malformed)?);
+            self.recorded_ns = event.time_ns;
+        }
+        Ok(())
+    }
+
+    /// Only exits are known before the end of a run.
+    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+        let report = self.report.clone();
+        Some(Box::new(Self { report, recorded_ns: self.recorded_ns, ..Self::default() }))
+    }
+
+    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+        let Some(report) = &self.report else {
+            let search = facts.verdict.interleavings.as_ref().map(|search| &search.totals);
+            let claims = search.map_or_default(|totals| {
+                claims::of_attempts(totals.client.as_deref(), &totals.attempts)
+            });
+            let absent = |_| result(Status::NotTested, "its recovery was not recorded");
+            let results = Vec::from_iter(self.obliged(facts.header).map(absent));
+            return Outcome { results, ..Outcome::claiming(claims) };
+        };
+        if report.recovery == Recovery::OwnClient {
+            return Outcome::claiming(claims::of_attempts(None, &report.requests));
+        }
+
+        let client = &*report.client;
+        let mut all: Vec<Claim> =
+            report.exits.iter().map(|exit| claims::of_exit(client, exit)).collect();
+        // Such a response may have been a wrong one.
+        let broken = |why| missing(format!("{client} broke the protocol: {why}")).into();
+        all.extend(report.malformed.as_ref().map(broken));
+        all.extend(claims::of_recovery(client, &report.recovery, self.recorded_ns));
+        let missed = self.cluster.missed_failovers(&report.streaks);
+        let surest = missed.iter().min_by_key(|(streak, _)| streak.doubt.is_some());
+        all.extend(surest.map(|(streak, missed)| claims::of_failover(client, streak, missed)));
+        all.extend(claims::of_attempts(Some(client), &report.requests));
+
+        let own = own_result(report, &all);
+        if own.result == Status::NotTested && all.is_empty() {
+            all.push(untested(report, &own.detail));
+        }
+        let lacking = report.lacking.iter().map(|name| {
+            let reason = "the client program does not support it";
+            Requested::new(Topic::Operation, name, Status::NotTested, reason)
+        });
+        let results = [own].into_iter().chain(lacking).collect();
+        Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1)
+    }
+}
+
+fn result(status: Status, detail: &str) -> Requested {
+    Requested::new(Topic::Setting, NAME, status, detail)
+}
+
+fn own_result(report: &ClientReport, claims: &[Claim]) -> Requested {
+    let is_doubted =
+        |claim: &&Claim| claim.premises.iter().any(|own| matches!(own, Premise::Refuted(_)));
+    let certain = claims.iter().filter(|claim| !is_doubted(claim));
+    let worst = certain.map(|claim| claim.finding.severity).min();
+    match (worst, &report.recovery) {
+        (Some(Severity::Crash), _) => result(Status::Failed, "crashed"),
+        (Some(Severity::Stall), _) => result(Status::Failed, "failed what the cluster could serve"),
+        _ if report.exits.iter().any(|exit| exit.killed) => {
+            result(Status::NotTested, "it was killed from outside")
+        }
+        (_, Recovery::NeverServed) => result(Status::NotTested, "none of its requests succeeded"),
+        (_, Recovery::Served) if claims.is_empty() => {
+            result(Status::Passed, "served again after healing")
+        }
+        (_, Recovery::Served) => result(Status::NotTested, "its failures are not explained"),
+        _ => result(Status::NotTested, "the cluster did not serve after healing"),
+    }
+}
+
+/// Usually an earlier check has found the cause.
+fn untested(report: &ClientReport, why: &str) -> Claim {
+    let sentence = format!("{} was not tested: {why}", report.client);
+    if report.recovery == Recovery::NeverServed {
+        let is_reason = |finding: &Finding| finding.severity != Severity::Leak;
+        Claim::new(vacuous(sentence), [Premise::NoFinding(is_reason)])
+    } else {
+        let finding = Finding::new(Kind::Inconclusive, "untested client", sentence);
+        Claim::new(finding, [Premise::NoFinding(claims::can_stop_service)])
+    }
+}

@@ -1,0 +1,99 @@
+//! What a run records of its client: one nemesis event, whose value is a [`ClientReport`].
+
+use super::FIELD;
+use findings::progress::Attempts;
+use histories::{FaultEvent, What};
+use liveness::FailureStreak;
+use serde::{Deserialize, Serialize};
+
+/// What a run saw of its client.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct ClientReport {
+    /// The client, such as `tikv-client`.
+    pub client: String,
+    /// How it did after healing.
+    pub recovery: Recovery,
+    /// The unrequested exits of its processes.
+    #[serde(default)]
+    pub exits: Vec<ClientExit>,
+    /// The operations and arguments that were left out because the client does not declare them.
+    #[serde(default)]
+    pub lacking: Vec<String>,
+    /// What was wrong with the first response that broke the protocol.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub malformed: Option<String>,
+    /// The trials of the requests that mostly failed, and in a run without faults their own counts.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requests: Vec<Attempts>,
+    /// The times in which an instance kept failing for longer than the failover bound.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub streaks: Vec<FailureStreak>,
+}
+
+/// How a client did after healing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
+pub enum Recovery {
+    /// The cluster did not serve the tester's own client either.
+    #[default]
+    ClusterDown,
+    /// It is the tester's own, whose recovery is that of the cluster.
+    OwnClient,
+    /// No request had succeeded before.
+    NeverServed,
+    /// Every instance completed every kind of request that had succeeded before.
+    Served,
+    /// Some instances kept failing a request that the tester's own client completed.
+    Failing {
+        /// Their number.
+        failing: usize,
+        /// The number of all instances.
+        instances: usize,
+        /// The kind of request that the first of them failed.
+        request: String,
+        /// Its last error.
+        error: String,
+        /// For how long it failed.
+        waited_s: u64,
+    },
+    /// Some processes never responded to a request.
+    Hanging {
+        /// Their number.
+        processes: usize,
+        /// The kind of request of the first. Earlier releases did not record it.
+        #[serde(default)]
+        request: String,
+        /// For how long the cluster served meanwhile.
+        waited_s: u64,
+    },
+}
+
+/// The processes of a client program that exited with one status.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct ClientExit {
+    /// The status, such as `exit status: 1`.
+    pub status: String,
+    /// True if it is that of a signal from outside, such as the OOM killer's.
+    pub killed: bool,
+    /// The number of processes.
+    pub count: u64,
+    /// The time of the first exit.
+    pub at_ns: u64,
+    /// The end of the program's stderr at that time.
+    pub stderr: Vec<String>,
+}
+
+impl ClientReport {
+    /// The event that precedes the requests of the probe.
+    pub fn invocation() -> What {
+        What::FaultInvoke(FaultEvent::read(FIELD.to_owned(), serde_json::json!({})))
+    }
+
+    /// The event that records it.
+    pub fn completion(&self) -> What {
+        let value = serde_json::to_value(self).unwrap_or_default();
+        What::FaultComplete(FaultEvent::read(FIELD.to_owned(), value))
+    }
+}
