@@ -4,7 +4,10 @@
 //! the library's routes. Nothing here knows a bug.
 
 use super::{Errors, Flag, Format, Sequence, Setup, Step, Verb};
-use plan::episodes::{episode::Fate, errors::StoreError};
+use plan::episodes::{
+    episode::Fate,
+    errors::{RequestKind, StoreError},
+};
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
 
@@ -46,7 +49,7 @@ impl LibraryGenerator {
         let is_atomic = steps.iter().any(|step| step.verb == Verb::Cas);
         for step in &mut steps {
             if self.random.random_bool(share) {
-                step.errors = self.errors(step.verb, is_atomic);
+                step.errors = self.errors(step, is_atomic);
             }
         }
         // A change of regions takes as long as many calls.
@@ -90,34 +93,38 @@ impl LibraryGenerator {
         Step { key, count, limit, flags, bytes: VALUE_BYTES, ..Step::of(verb) }.normalized()
     }
 
-    fn errors(&mut self, verb: Verb, is_atomic: bool) -> Errors {
+    fn errors(&mut self, step: &Step, is_atomic: bool) -> Errors {
         let count = *[0, 1, 1, 1, 1, 2, 2].choose(&mut self.random).unwrap_or(&1);
-        let fates = (0..count).map(|_| self.fate(verb, is_atomic)).collect();
+        let mut fates: Vec<Fate> = Vec::new();
+        for _ in 0..count {
+            let is_executed = |fate: &Fate| matches!(fate, Fate::ResponseLost | Fate::FailsLate(_));
+            // A CAS writes nothing if it finds another value, as its own retry does.
+            let may_differ = step.has(Flag::ExpectAbsent) || fates.iter().any(is_executed);
+            let request = if step.verb == Verb::Cas && may_differ {
+                RequestKind::IdleWrite
+            } else {
+                RequestKind::of_raw(step.verb, is_atomic)
+            };
+            fates.push(self.fate(request));
+        }
         let pd_refuses = count == 0 || self.random.random_bool(0.15);
         Errors { fates, pd_refuses, in_last_region: self.random.random_bool(0.5) }
     }
 
     /// Draws first the kind of fate, so that the many region errors do not crowd out the others.
-    fn fate(&mut self, verb: Verb, is_atomic: bool) -> Fate {
-        let is_possible = |error: &StoreError| match error {
-            StoreError::KeyAbort => verb == Verb::BatchGet,
-            // A store panics instead if the write has passed its scheduler.
-            StoreError::Undetermined => verb.is_write() && !is_atomic,
-            _ => verb.is_write() || !error.needs_write(),
-        };
-        let possible: Vec<_> = StoreError::ALL.iter().copied().filter(is_possible).collect();
-        let fates = |fits: fn(StoreError) -> bool, fate: fn(StoreError) -> Fate| -> Vec<Fate> {
-            possible.iter().copied().filter(|error| fits(*error)).map(fate).collect()
+    fn fate(&mut self, request: RequestKind) -> Fate {
+        let fates = |fits: fn(StoreError) -> bool, with: fn(StoreError) -> Fate| -> Vec<Fate> {
+            let errors = StoreError::ALL.iter().copied().filter(|error| fits(*error));
+            errors.map(with).filter(|fate| fate.is_possible(request)).collect()
         };
         let mut kinds = vec![
             vec![Fate::Lost, Fate::ResponseLost],
             fates(|error| !error.is_region_error(), Fate::Fails),
             fates(StoreError::is_region_error, Fate::Fails),
-            fates(StoreError::can_last, Fate::Refused),
+            fates(|_| true, Fate::Refused),
+            fates(|_| true, Fate::FailsLate),
         ];
-        if verb.is_write() {
-            kinds.push(fates(StoreError::can_follow_effect, Fate::FailsLate));
-        }
+        kinds.retain(|kind| !kind.is_empty());
         let kind = kinds.choose(&mut self.random).map_or(&[][..], Vec::as_slice);
         *kind.choose(&mut self.random).unwrap_or(&Fate::Lost)
     }

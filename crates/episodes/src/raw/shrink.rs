@@ -47,7 +47,7 @@ pub(super) fn smaller(sequence: &Sequence) -> Vec<Sequence> {
     let mut add = |edit: &dyn Fn(&mut Sequence)| {
         let mut it = sequence.clone();
         edit(&mut it);
-        if it != *sequence && it.check().is_ok() && !all.contains(&it) {
+        if it != *sequence && it.check().is_ok() && it.check_fates().is_ok() && !all.contains(&it) {
             all.push(it);
         }
     };

@@ -5,10 +5,11 @@
 
 use super::Scheduler;
 use crate::{
-    errors::{PdCall, StoreError},
+    episode::Fate,
+    errors::{PdCall, RequestKind, StoreError},
     forge,
     testbed::{CallId, Trouble},
-    trace::Request,
+    trace::{Method, Request, Trace, Ts},
 };
 
 /// An outage ends after this many retries. That is more than client-go makes.
@@ -23,6 +24,20 @@ pub(super) struct Outage {
     request: Request,
     error: StoreError,
     retries_left: u32,
+}
+
+/// Returns the kind of a request after the calls so far, which may have done its work.
+pub(super) fn kind_after(trace: &Trace, request: &Request) -> RequestKind {
+    let does_its_work = |earlier: &Request| {
+        let has_resolved =
+            earlier.method == Method::ResolveLock && earlier.is_about(request.ts(Ts::Start));
+        has_resolved || request.repeats(earlier)
+    };
+    let is_done = || trace.calls().any(|(_, call)| call.is_ok() && does_its_work(&call.request));
+    match RequestKind::of(request.method) {
+        RequestKind::Write if is_done() => RequestKind::IdleWrite,
+        kind => kind,
+    }
 }
 
 impl Scheduler<'_> {
@@ -48,6 +63,8 @@ impl Scheduler<'_> {
                 outage.client == call.client
                     && outage.retries_left > 0
                     && request.repeats(&outage.request)
+                    && Fate::Refused(outage.error)
+                        .is_possible(kind_after(&self.state.trace, request))
             });
             let Some(outage) = outage else { return true };
             outage.retries_left -= 1;
@@ -71,5 +88,38 @@ impl Scheduler<'_> {
 
     fn retries_max(&self) -> u32 {
         if self.bed.abilities().has_client_program { RETRIES_OF_PROGRAMS } else { RETRIES_OF_MODEL }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn commit(key: &str) -> Value {
+        json!({"method": "Commit", "keys": [{"key": key}], "ts": {"start_ts": 1, "commit_ts": 3}})
+    }
+
+    #[test]
+    fn a_commit_whose_work_is_done_cannot_meet_a_full_disk_or_a_merge() {
+        let resolve =
+            json!({"method": "ResolveLock", "keys": [], "ts": {}, "transactions": [[1, 3]]});
+        let retry: Request = serde_json::from_value(commit("a")).expect("a request");
+        for (earlier, response, writes) in [
+            (commit("a"), json!({}), false),
+            (resolve, json!({}), false),
+            (commit("a"), Value::Null, true),
+            (commit("b"), json!({}), true),
+        ] {
+            let call = json!({"call": {"client": 0, "request": earlier, "response": response}});
+            let trace = json!({
+                "clients": [], "events": [call], "records": {}, "tracked": {}, "ended_ts": 9,
+            });
+            let kind = kind_after(&serde_json::from_value(trace).expect("a trace"), &retry);
+            for error in [StoreError::DiskFull, StoreError::ProposalInMergingMode] {
+                assert_eq!(Fate::Fails(error).is_possible(kind), writes, "{call}");
+            }
+            assert!(Fate::Fails(StoreError::NotLeader).is_possible(kind));
+        }
     }
 }

@@ -3,7 +3,7 @@
 //! A request normally returns before the next step. One that waits for a lock, or that a failpoint
 //! holds or blocks, stays *running*, and is checked again after each later request.
 
-use super::{CALLS_MAX, Scheduler, Waiting};
+use super::{CALLS_MAX, Scheduler, Waiting, errors::kind_after};
 use crate::{
     episode::Fate,
     testbed::{CallId, ClusterEvent, Patience, Trouble},
@@ -42,6 +42,9 @@ impl Scheduler<'_> {
         }
         let can_hold = self.bed.abilities().has_failpoints && self.state.held_since.is_none();
         if matches!(fate, Fate::Held(_)) && !can_hold {
+            fate = Fate::Delivered;
+        }
+        if !fate.is_possible(kind_after(&self.state.trace, &request)) {
             fate = Fate::Delivered;
         }
         let event = self.add_call(call.client, request.clone(), fate, false);

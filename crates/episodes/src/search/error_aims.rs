@@ -8,7 +8,7 @@
 use super::coverage::{self, Coverage, Situation, hash};
 use crate::{
     episode::{Episode, Fate, KeyName, Step},
-    errors::{PdCall, StoreError},
+    errors::{PdCall, RequestKind, StoreError},
     scheduler::Executed,
     trace::{Call, Event, Flag, Method, Trace, Ts},
 };
@@ -89,7 +89,7 @@ impl Mishap {
             Self::Outage => with(Fate::Refused, true),
             Self::Timeout => vec![Fate::ResponseLost, Fate::ResponseLost, Fate::Delayed],
         };
-        fates.retain(|fate| fate.is_possible(method));
+        fates.retain(|fate| fate.is_possible(RequestKind::of(method)));
         fates.choose(rng).copied()
     }
 }

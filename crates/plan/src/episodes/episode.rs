@@ -490,7 +490,7 @@ impl Episode {
                 return Err(format!("there is no client {client}: use 1 to {}", clients.end()));
             }
             if let Step::Send { request, fate, .. } = step
-                && !fate.is_possible(request)
+                && !fate.is_possible(super::errors::RequestKind::of(request))
             {
                 let (request, fate) = (request.name(), serde_json::json!(fate));
                 return Err(format!("no correct store gives a {request} the fate {fate}"));

@@ -2,7 +2,7 @@
 //!
 //! An error that depends on a key's records, such as a write conflict, cannot be injected at will.
 
-use crate::episodes::{episode::Fate, method::Method};
+use crate::episodes::{episode::Fate, method::Method, raw::Verb};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -28,6 +28,24 @@ pub enum StoreError {
     FlashbackInProgress,
     ProposalInMergingMode,
     DiskFull,
+}
+
+/// What decides the errors that a transactional or raw request can get.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RequestKind {
+    /// Several requests, such as a step on a table or a broadcast. It gets no errors.
+    Composite,
+    /// Any read but a batch get.
+    Read,
+    /// A read that has a result for each key.
+    BatchGet,
+    /// A write that may have nothing to write, and then never reaches Raft. The retry of an applied
+    /// commit is one.
+    IdleWrite,
+    /// A write that passes the store's scheduler, and then Raft.
+    Write,
+    /// A raw write outside atomic mode, which goes straight to Raft.
+    PlainRawWrite,
 }
 
 /// What a client asks of PD.
@@ -93,18 +111,18 @@ impl StoreError {
         !matches!(self, Self::Abort | Self::KeyAbort | Self::Undetermined)
     }
 
-    /// Returns true if only a write can get it.
-    pub fn needs_write(self) -> bool {
+    /// Returns true if only a write that reaches Raft can get it.
+    fn needs_write(self) -> bool {
         matches!(self, Self::Undetermined | Self::ProposalInMergingMode | Self::DiskFull)
     }
 
     /// Returns true if a write that gets it may have taken effect.
-    pub fn can_follow_effect(self) -> bool {
+    fn can_follow_effect(self) -> bool {
         matches!(self, Self::Undetermined | Self::StaleCommand | Self::RegionNotFound)
     }
 
     /// Returns true if its condition can outlast all the retries of a client.
-    pub fn can_last(self) -> bool {
+    fn can_last(self) -> bool {
         matches!(
             self,
             Self::NotLeader
@@ -126,31 +144,79 @@ impl Fate {
         }
     }
 
-    /// Returns true if a correct store can do this to a transactional request.
-    pub fn is_possible(self, method: Method) -> bool {
+    /// Returns true if a correct store can do this to such a request.
+    pub fn is_possible(self, request: RequestKind) -> bool {
+        use RequestKind::{BatchGet, Composite, IdleWrite, PlainRawWrite, Write};
         let Some(error) = self.error() else { return true };
-        // A status check writes only if it rolls back.
-        let always_writes = !method.is_read()
-            && !matches!(method, Method::CheckTxnStatus | Method::CheckSecondaryLocks);
-        let fits_method = match error {
-            _ if method.is_on_table() || method == Method::BroadcastTxnStatus => false,
-            StoreError::KeyAbort => method == Method::BatchGet,
-            StoreError::Undetermined => false,
-            _ => always_writes || !error.needs_write(),
+        let fits_request = match error {
+            _ if request == Composite => false,
+            StoreError::KeyAbort => request == BatchGet,
+            // A store panics instead if the write has passed its scheduler.
+            StoreError::Undetermined => request == PlainRawWrite,
+            _ => matches!(request, Write | PlainRawWrite) || !error.needs_write(),
         };
-        fits_method
-            && match self {
-                Self::FailsLate(_) => error.can_follow_effect() && !method.is_read(),
-                Self::Refused(_) => error.can_last(),
-                _ => true,
-            }
+        let is_write = matches!(request, IdleWrite | Write | PlainRawWrite);
+        let fits_timing = match self {
+            Self::FailsLate(_) => error.can_follow_effect() && is_write,
+            Self::Refused(_) => error.can_last(),
+            _ => true,
+        };
+        fits_request && fits_timing
+    }
+}
+
+impl RequestKind {
+    /// The kind of the first copy of a transactional request.
+    pub fn of(method: Method) -> Self {
+        match method {
+            _ if method.is_on_table() => Self::Composite,
+            Method::BroadcastTxnStatus => Self::Composite,
+            Method::BatchGet => Self::BatchGet,
+            _ if method.is_read() => Self::Read,
+            // A status check writes only if it rolls back.
+            Method::CheckTxnStatus | Method::CheckSecondaryLocks => Self::IdleWrite,
+            _ => Self::Write,
+        }
+    }
+
+    /// The kind of a raw request. `is_atomic` is the mode of its sequence.
+    pub fn of_raw(verb: Verb, is_atomic: bool) -> Self {
+        match verb {
+            Verb::BatchGet => Self::BatchGet,
+            _ if !verb.is_write() => Self::Read,
+            _ if is_atomic => Self::Write,
+            _ => Self::PlainRawWrite,
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::episodes::Episode;
+    use crate::episodes::{Episode, raw::Sequence};
     use serde_json::json;
+
+    #[test]
+    fn a_raw_sequence_has_only_errors_that_a_correct_store_can_send() {
+        for (verb, fate, is_legal) in [
+            ("put", json!({"fails-late": "stale-command"}), true),
+            ("put", json!({"fails-late": "undetermined"}), true),
+            ("cas", json!({"refused": "disk-full"}), true),
+            ("batch-get", json!({"fails": "key-abort"}), true),
+            ("get", json!("response-lost"), true),
+            ("cas", json!({"fails-late": "not-leader"}), false),
+            ("cas", json!({"fails": "undetermined"}), false),
+            ("put", json!({"fails-late": "abort"}), false),
+            ("put", json!({"refused": "stale-command"}), false),
+            ("put", json!({"fails": "key-abort"}), false),
+            ("get", json!({"fails": "disk-full"}), false),
+            ("get", json!({"fails-late": "stale-command"}), false),
+        ] {
+            let step = json!({"step": verb, "errors": {"fates": [fate]}});
+            let sequence = json!({"setup": {"format": "v1"}, "steps": [step]});
+            let sequence: Sequence = serde_json::from_value(sequence).expect("a sequence");
+            assert_eq!(sequence.check_fates().is_ok(), is_legal, "{step}");
+        }
+    }
 
     #[test]
     fn an_episode_has_only_errors_that_a_correct_store_can_send() {

@@ -52,6 +52,7 @@ impl Plan {
         if let Some(warning) = warning {
             text::note(format_args!("warning: {warning}"));
         }
+        plan.check_raw_fates().map_err(|why| PlanError::Malformed(path.into(), why))?;
         let found = if path.is_dir() { (plan.traits().found)(&plan, &run)? } else { None };
         let Some(found) = found else { return Ok(plan) };
         let malformed = |why| format!("with the episodes of its findings: {why}");

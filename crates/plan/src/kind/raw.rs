@@ -89,6 +89,17 @@ impl Plan {
         }
     }
 
+    /// Rejects a raw sequence with an impossible error. That is no part of [`Plan::check`], because
+    /// the directory of a run that had one must still open.
+    pub(crate) fn check_raw_fates(&self) -> Result<(), String> {
+        for (at, sequence) in listed(self).iter().enumerate() {
+            sequence
+                .check_fates()
+                .map_err(|why| format!("kind.raw-sequences.sequences[{at}].{why}"))?;
+        }
+        Ok(())
+    }
+
     pub(crate) fn requires_api_v1(&self) -> bool {
         matches!(self.kind, RunKind::RawSequences(RawSequences { only_api_v1: true, .. }))
     }

@@ -11,7 +11,10 @@ pub use errors::Errors;
 pub use setup::{Format, Setting, Setup};
 pub use step::{Argument, Cf, Flag, Step, Verb};
 
-use crate::episodes::episode::is_default;
+use crate::episodes::{
+    episode::{Fate, is_default},
+    errors::{RequestKind, StoreError},
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -90,6 +93,25 @@ impl Sequence {
         self.setup.check()?;
         (0..self.steps.len())
             .try_for_each(|at| self.check_step(at).map_err(|why| format!("steps[{at}]: {why}")))
+    }
+
+    /// Rejects an error that no correct store sends, for which a correct client would be blamed.
+    pub fn check_fates(&self) -> Result<(), String> {
+        for (at, step) in self.steps.iter().enumerate() {
+            let request = RequestKind::of_raw(step.verb, self.is_atomic());
+            // Stored findings can have this from a shrunk batch get. It is never injected.
+            let is_inert =
+                |fate: Fate| step.verb == Verb::Get && fate == Fate::Fails(StoreError::KeyAbort);
+            let mut fates = step.errors.fates.iter().copied();
+            if let Some(fate) = fates.find(|fate| !fate.is_possible(request) && !is_inert(*fate)) {
+                let fate = serde_json::json!(fate);
+                let verb = step.verb.name();
+                return Err(format!(
+                    "steps[{at}]: no correct store gives a {verb} the fate {fate}"
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// Says why the client protocol cannot express it.
