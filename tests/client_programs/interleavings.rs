@@ -1,9 +1,13 @@
 //! Episodes whose clients are processes of client-go or tikv-client behind proxies.
 
-use super::{LONG_TIME, transact, with_program};
+use super::{LONG_TIME, script, transact, with_program};
 use crate::{
     embedded_cluster::go_worker,
-    place::{Place, tested::transactions_ok},
+    place::{BINARY, Place, tested::transactions_ok},
+};
+use nix::{
+    sys::signal::{Signal, kill},
+    unistd::Pid,
 };
 
 /// The known bug of each finding of the latest run, or else its sentence.
@@ -16,9 +20,10 @@ fn bugs(place: &Place) -> Vec<Result<String, String>> {
 #[ignore = "long: runs real clusters"]
 fn tikv_client_runs_both_searches_and_its_lost_batch_is_found_again() {
     let place = Place::new();
-    // A search has at least one wave of sequences.
+    let search = "test --interleave --client tikv-client --workload register --seed 2";
+    let tester = place.spawn(&mut place.command(&format!("{search} {LONG_TIME}")));
     let (code, said) =
-        place.run("test --interleave --client tikv-client --workload register --seed 2 --time 1");
+        place.interrupt_when(tester, |_| place.latest().join("episode-1.json").exists());
     assert_eq!(code, Some(1), "{said}");
     let lost_batch = Ok("tikv-client-unsent-batch".to_owned());
     assert_eq!(bugs(&place)[0], lost_batch, "{said}");
@@ -32,6 +37,35 @@ fn tikv_client_runs_both_searches_and_its_lost_batch_is_found_again() {
     let (_, said) = place.interrupt_when(tester, |run| transactions_ok(run) >= 10);
     assert!(bugs(&place).iter().all(Result::is_ok), "{said}");
     assert_eq!(place.servers(), Vec::<String>::new());
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn a_slow_library_is_served_while_it_connects_and_gets_no_call_after_a_signal() {
+    let place = Place::new();
+    let text = format!(
+        r#"read -r hello
+get='{{"type":"invoke","f":"get","key":"warm-up","value":null}}'
+printf '%s\n' "$hello" "$get" | {BINARY} internal-client >>warm-up.txt
+(echo "$hello"; while read -r line; do echo "$line" >>calls.txt; sleep 1; echo "$line"; done) |
+    {BINARY} internal-tikv-client
+"#
+    );
+    let read = |name| std::fs::read_to_string(place.at(name)).unwrap_or_default();
+    let calls = || read("calls.txt").matches("invoke").count();
+    let search = format!("test --interleave --workload register --seed 1 {LONG_TIME}");
+    let mut search = place.command(&search);
+    let mut tester = place.spawn(search.args(["--client-command", &script(&place, &text)]));
+    place.await_during(&mut tester, "a call", || calls() > 0);
+    kill(Pid::from_raw(tester.id().cast_signed()), Signal::SIGTERM).expect("it runs");
+    let calls_at_signal = calls();
+    let (code, said) = place.await_exit(tester);
+    assert_eq!(code, Some(2), "{said}");
+    // The next call may have been on its way.
+    assert!(calls() <= calls_at_signal + 1, "{}", read("calls.txt"));
+    let warm_up = read("warm-up.txt");
+    assert_eq!(warm_up.matches("protocol").count(), 1, "it starts once: {warm_up}");
+    assert!(warm_up.contains(r#""type":"ok""#), "{warm_up}");
 }
 
 #[test]

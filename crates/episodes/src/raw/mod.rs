@@ -51,8 +51,13 @@ pub trait Bed {
     fn discard_data(&mut self);
 
     /// Executes sequences that have the same setup and shared steps. Returns their traces, and the trouble
-    /// that cut them short. It fails only if no more can run.
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble>;
+    /// that cut them short. Once `should_stop` is true, it may omit their later steps. It fails only
+    /// if no more can run.
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<(Vec<Trace>, Option<Trouble>), Trouble>;
 
     /// Says whether later waves hold each [lasting read](has_lasting_read) inside the stores.
     fn hold_reads(&mut self, _holds: bool) {}

@@ -88,7 +88,7 @@ impl<'a> Runner<'a> {
         wave: &[Sequence],
         lingers: bool,
     ) -> Result<(Vec<Trace>, Option<String>), Trouble> {
-        let (mut traces, trouble) = self.bed.execute(wave)?;
+        let (mut traces, trouble) = self.bed.execute(wave, &|| self.observer.should_stop())?;
         Trace::note_ingestions(&mut traces);
         let (totals, count) = (&mut self.totals, wave.len() as u64);
         match trouble.or_else(|| lingers.then(|| self.bed.late_exit())?) {

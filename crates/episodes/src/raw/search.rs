@@ -24,6 +24,8 @@ const WAVE_MAX: usize = 24;
 const DRAWS_MAX: usize = 8;
 /// A search gives up after this many sequences that did not end.
 const INCOMPLETE_MAX: u64 = 3 * WAVE_MAX as u64;
+/// The same for a library, whose waves have one sequence.
+const LIBRARY_INCOMPLETE_MAX: u64 = 6;
 
 /// What to run.
 #[derive(Debug, Clone)]
@@ -111,10 +113,8 @@ fn search_library(
     time: Duration,
 ) -> Result<(), Trouble> {
     let mut generator = LibraryGenerator::new(seed, library.clone(), format);
-    findings.search(time, |findings| {
-        let wave: Vec<_> = (0..WAVE).map(|_| generator.sequence()).collect();
-        run_wave(findings, &wave, false, time)
-    })?;
+    // Its sequences run one after the other, so a larger wave would only delay the end.
+    findings.search(time, |findings| run_wave(findings, &[generator.sequence()], false, time))?;
     let result = conclude(&mut findings.bench, &[format]);
     let flags = [(Flag::Reverse, "reverse scans"), (Flag::KeyOnly, "key-only scans")];
     let lacking = flags.into_iter().filter(|(flag, _)| !library.flags.contains(flag));
@@ -157,7 +157,13 @@ fn run_wave(
         findings.add(vec![failure], shrinks)?;
     }
     // An incomplete search cannot pass, and each further wave might wait for another minute.
-    let incomplete_max = if findings.bench.elapsed() < time { INCOMPLETE_MAX } else { 1 };
+    let incomplete_max = if findings.bench.elapsed() >= time {
+        1
+    } else if is_library {
+        LIBRARY_INCOMPLETE_MAX
+    } else {
+        INCOMPLETE_MAX
+    };
     match &findings.bench.totals {
         Totals { incomplete, trouble: Some(why), .. } if *incomplete >= incomplete_max => {
             Err(Trouble::Other(why.clone()))

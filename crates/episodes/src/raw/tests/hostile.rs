@@ -88,7 +88,11 @@ impl Bed for Hostile {
     fn late_exit(&mut self) -> Option<Trouble> {
         None
     }
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        _: &dyn Fn() -> bool,
+    ) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
         self.waves += 1;
         Ok((wave.iter().map(|it| self.trace(it)).collect(), None))
     }

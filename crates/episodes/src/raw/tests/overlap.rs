@@ -31,7 +31,11 @@ impl Bed for Timed {
         None
     }
 
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        _: &dyn Fn() -> bool,
+    ) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
         self.executions += 1;
         let (read_us, seen) = &self.reads[usize::from(self.holds)];
         let mut calls = Vec::new();

@@ -34,6 +34,7 @@ struct Brittle {
     waves: Vec<(usize, bool)>,
     is_silent: bool,
     has_read_ttl: bool,
+    library: Option<Library>,
 }
 
 impl Bed for Brittle {
@@ -45,13 +46,21 @@ impl Bed for Brittle {
         true
     }
 
+    fn library(&self) -> Option<Library> {
+        self.library.clone()
+    }
+
     fn discard_data(&mut self) {}
 
     fn late_exit(&mut self) -> Option<Trouble> {
         None
     }
 
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        _: &dyn Fn() -> bool,
+    ) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
         assert!(wave.iter().all(|it| share_wave(it, &wave[0])));
         let crashes = wave
             .iter()
@@ -136,4 +145,13 @@ fn a_race_is_replayed_alone_and_then_beside_its_copies() {
         run(&Goal::Replay(all, Duration::ZERO), &mut bed, &mut Final::default());
         assert_eq!((bed.waves[0].0, bed.waves.iter().any(|it| it.0 > 1)), (1, has_copies));
     }
+}
+
+#[test]
+fn a_search_with_a_library_begins_no_sequence_after_its_time() {
+    let library = Library { verbs: vec![Verb::Get, Verb::Put], flags: Vec::new() };
+    let mut bed = Brittle { library: Some(library), ..Brittle::default() };
+    let goal = Goal::Search(1, vec![Format::V1], Duration::from_millis(250));
+    run(&goal, &mut bed, &mut Final::default());
+    assert_eq!(bed.waves, [(1, false); 3]);
 }

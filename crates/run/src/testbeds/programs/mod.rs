@@ -60,7 +60,7 @@ impl ProgramClients {
         abilities.library = Some(program.library().to_owned());
         abilities.lacks_latest_reads = !program.supports("latest");
         abilities.lacks_unlocked_writes = !program.supports("w-unlocked");
-        pool.put_back(vec![worker]);
+        pool.put_back_unused(worker);
         match episodes.iter().find_map(|episode| lacking(episode, abilities)) {
             Some(what) => {
                 Err(format!("an episode of this plan needs {what}, which the client program lacks"))

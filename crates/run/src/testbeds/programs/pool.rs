@@ -98,7 +98,12 @@ impl Pool {
         })
     }
 
-    /// Ends the work of these processes. Afterwards none of their requests can reach a store.
+    /// Takes back a process that has only shaken hands, which spares the start of another.
+    pub(crate) fn put_back_unused(&mut self, worker: Worker) {
+        self.spare.push(worker);
+    }
+
+    /// Ends the work of these processes. Afterwards none of their writes can reach a store.
     pub(crate) fn put_back(&mut self, mut workers: Vec<Worker>) {
         workers.retain(|worker| worker.program.can_reset());
         let reset = async |worker: Worker| {

@@ -3,6 +3,9 @@
 //! While the process works, its requests, timestamps and lookups go to a responder, such as its
 //! gate. PD's responses get the proxy's addresses, and health checks always succeed. Everything else
 //! is unimplemented, so that nothing reaches a store unseen.
+//!
+//! A library may send requests of its own while it connects. Before its handshake they all reach
+//! the stores. During a reset only reads do, because a write could be a retry from its last job.
 
 use crate::testbeds::{
     cluster::other,
@@ -60,6 +63,17 @@ const LOOKUPS: [&str; 12] = [
 /// The starts of the paths of requests to stores.
 const GATED: [&str; 4] =
     ["/tikvpb.Tikv/Raw", "/tikvpb.Tikv/Kv", "/tikvpb.Tikv/KV", "/tikvpb.Tikv/BroadcastTxnStatus"];
+/// The requests to stores that write nothing.
+const READS: [&str; 8] = [
+    "/tikvpb.Tikv/RawGet",
+    "/tikvpb.Tikv/RawGetKeyTTL",
+    "/tikvpb.Tikv/RawBatchGet",
+    "/tikvpb.Tikv/RawScan",
+    "/tikvpb.Tikv/RawBatchScan",
+    "/tikvpb.Tikv/KvGet",
+    "/tikvpb.Tikv/KvBatchGet",
+    "/tikvpb.Tikv/KvScan",
+];
 const HEALTH: &str = "/grpc.health.v1.Health/Check";
 /// The real address of PD is not needed.
 const PD: &str = "pd";
@@ -181,7 +195,7 @@ impl Proxy {
         self.note_activity();
     }
 
-    /// Takes the open calls from the responder. They and later ones reach only PD.
+    /// Takes the open calls from the responder. Those reach only PD, and later ones can only read.
     pub(super) fn detach(&self) {
         self.routes.phase.send_replace(Phase::Spare);
         self.take_lookup();
@@ -253,13 +267,17 @@ impl Routes {
             Phase::Starting if call.path == TSO => {
                 return Ok(self.past_timestamp(&decoded(call.message)?));
             }
+            Phase::Starting => return self.backend.forward(call).await,
+            Phase::Spare if READS.contains(&&*call.path) => {
+                return self.backend.forward(call).await;
+            }
             // A library may panic at a timestamp that is older than its last one.
-            Phase::Starting | Phase::Spare => {}
+            Phase::Spare => {}
         }
         if call.path == TSO || LOOKUPS.contains(&&*call.path) {
             return self.backend.forward(call).await;
         }
-        Err(Status::unavailable("the client has no job"))
+        Err(Status::unavailable("the tester rejects old calls and all writes during a reset"))
     }
 
     /// A starting client gets old timestamps. New ones would change which later ones are equal.

@@ -52,7 +52,7 @@ impl LibraryClient {
             flags: flags.filter(|(_, name)| program.supports(name)).map(|(flag, _)| flag).collect(),
         };
         let name = program.library().to_owned();
-        pool.put_back(vec![worker]);
+        pool.put_back_unused(worker);
         Ok(Self { worker: None, pool, name, supported })
     }
 
@@ -73,14 +73,28 @@ impl LibraryClient {
             || step.verb == Verb::Scan && step.flags.iter().any(|flag| !flags.contains(flag))
     }
 
-    pub(super) fn run(&mut self, client: &Client<'_>, record: &Record) -> Result<(), Error> {
-        let result = self.run_steps(client, record);
+    pub(super) fn run(
+        &mut self,
+        client: &Client<'_>,
+        record: &Record,
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<(), Error> {
+        let result = self.run_steps(client, record, should_stop);
         self.reset();
         result
     }
 
-    fn run_steps(&mut self, client: &Client<'_>, record: &Record) -> Result<(), Error> {
+    fn run_steps(
+        &mut self,
+        client: &Client<'_>,
+        record: &Record,
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<(), Error> {
         for (at, step) in client.sequence.steps.iter().enumerate() {
+            // Each call may have to start a process, which can take many seconds.
+            if should_stop() {
+                break;
+            }
             let task = Task { at, client: 0, step };
             if step.verb.operation().is_none() {
                 client.execute(task)?;

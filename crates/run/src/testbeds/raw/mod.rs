@@ -134,13 +134,17 @@ impl Bed for RawCluster<'_> {
         self.holds_reads = holds;
     }
 
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
         let Some(first) = wave.first() else { return Ok((Vec::new(), None)) };
         if self.is_spent || self.setup != first.setup || self.used > SEQUENCES_MAX {
             self.replace(&first.setup)?;
         }
         let began = Instant::now();
-        let (traces, result) = self.run_wave(wave);
+        let (traces, result) = self.run_wave(wave, should_stop);
         let shared: Vec<_> =
             first.steps.iter().map(|it| it.verb).filter(|it| it.is_shared()).collect();
         tracing::info!(sequences = wave.len(), ?shared, time = ?began.elapsed(), ?result, "wave");

@@ -60,7 +60,11 @@ impl End {
 }
 
 impl RawCluster<'_> {
-    pub(super) fn run_wave(&self, wave: &[Sequence]) -> (Vec<Trace>, Result<(), Trouble>) {
+    pub(super) fn run_wave(
+        &self,
+        wave: &[Sequence],
+        should_stop: &dyn Fn() -> bool,
+    ) -> (Vec<Trace>, Result<(), Trouble>) {
         let records: Vec<_> = (self.used..).take(wave.len()).map(Record::new).collect();
         let clients: Vec<_> = wave
             .iter()
@@ -69,8 +73,8 @@ impl RawCluster<'_> {
             .collect();
         let mut library = self.library.as_ref().map(Mutex::lock);
         let result = match &mut library {
-            Some(library) => self.run_in_turn(library, &clients, &records),
-            None => self.run_steps(&clients, &records),
+            Some(library) => self.run_in_turn(library, &clients, &records, should_stop),
+            None => self.run_steps(&clients, &records, should_stop),
         };
         let library = library.map(|library| library.name.clone());
         let trace = |record: &Record| Trace { library: library.clone(), ..record.finish() };
@@ -83,6 +87,7 @@ impl RawCluster<'_> {
         library: &mut LibraryClient,
         clients: &[Client<'_>],
         records: &[Record],
+        should_stop: &dyn Fn() -> bool,
     ) -> Result<(), Error> {
         let own = clients.iter().filter(|client| client.sequence.has(Verb::Merge));
         let mut bounds: Vec<_> = own.flat_map(Client::bounds).collect();
@@ -90,10 +95,18 @@ impl RawCluster<'_> {
         let end = clients[0].bound(clients[0].keys.end_of_all());
         bounds.push(end);
         self.link.split(&bounds)?;
-        clients.iter().zip(records).try_for_each(|(client, record)| library.run(client, record))
+        clients
+            .iter()
+            .zip(records)
+            .try_for_each(|(client, record)| library.run(client, record, should_stop))
     }
 
-    fn run_steps(&self, clients: &[Client<'_>], records: &[Record]) -> Result<(), Error> {
+    fn run_steps(
+        &self,
+        clients: &[Client<'_>],
+        records: &[Record],
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<(), Error> {
         let bounds = |all: &mut dyn Iterator<Item = &Client<'_>>| {
             let mut bounds: Vec<_> = all.flat_map(Client::bounds).collect();
             bounds.sort();
@@ -104,6 +117,9 @@ impl RawCluster<'_> {
         let mut places: Vec<_> = clients.iter().map(|it| (it, 0)).collect();
         loop {
             run_own_steps(&mut places)?;
+            if should_stop() {
+                return Ok(());
+            }
             let Some(step) = clients[0].sequence.steps.get(places[0].1) else { return Ok(()) };
             let starts: Vec<_> = records.iter().map(Record::now_us).collect();
             let mut work = || self.work(step, [&all[0], &all[all.len() - 1]], &mut setup);

@@ -144,7 +144,11 @@ impl Bed for FirstWave {
         true
     }
     fn discard_data(&mut self) {}
-    fn execute(&mut self, wave: &[Sequence]) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
+    fn execute(
+        &mut self,
+        wave: &[Sequence],
+        _: &dyn Fn() -> bool,
+    ) -> Result<(Vec<Trace>, Option<Trouble>), Trouble> {
         self.0.extend_from_slice(wave);
         Err(Trouble::Other("enough".into()))
     }
