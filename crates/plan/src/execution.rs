@@ -24,6 +24,9 @@ pub struct Execution {
     /// the run is meant to repeat a failure that they cannot show.
     #[serde(default)]
     pub is_brief: bool,
+    /// True if the user gave a plan instead of flags, so that advice names its fields.
+    #[serde(default)]
+    pub is_replay: bool,
     /// True if the time between faults may follow the target's timers.
     pub free_interval: bool,
     /// True if the longest pause may follow the target's timers.

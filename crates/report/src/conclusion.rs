@@ -15,6 +15,7 @@ use text::complain;
 
 /// The parts of a verdict that are printed, and kept.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent options")]
 pub struct Output {
     /// Everything, before the ending.
     pub details: bool,
@@ -22,6 +23,8 @@ pub struct Output {
     pub json: bool,
     /// verdict.json lists every key.
     pub per_key: bool,
+    /// Advice names the fields of the plan instead of flags.
+    pub is_replay: bool,
 }
 
 /// Prints the ending to stdout, after everything else if that is wanted.
@@ -88,6 +91,7 @@ pub fn conclude_paged(
             run: Some(shown(run)),
             report: has_page.then(|| shown_path(&run.html())),
             repeat: Some(repeat.to_owned()),
+            is_replay: output.is_replay,
             troubles: troubles.to_vec(),
             ..RunContext::default()
         };

@@ -49,6 +49,7 @@ impl PlanArgs {
                 let file = super::replay::plan_file(plan);
                 let read = Plan::named(plan)?;
                 read.warn_of_aims();
+                read.warn_of_ineffective_faults();
                 text::result(format_args!("{}: {}", file.display(), read.describe()));
                 return Ok(Exit::Valid);
             }

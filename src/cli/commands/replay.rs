@@ -62,6 +62,7 @@ impl ReplayArgs {
         if self.times.is_none() {
             plan.execution = self.watching.execution(self.ending);
         }
+        plan.execution.is_replay = true;
         let original = text::complain(Verdict::read(&RunDirectory::at(self.run.clone()))).flatten();
         plan.execution.fail_fast = self.fails_fast(&plan, original.as_ref());
         plan.execution.stops_at_known =

@@ -14,6 +14,7 @@ const SHRINK_MS: u64 = 600_000;
 
 pub fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
     let (plan, survey) = args.plan()?;
+    plan.warn_of_ineffective_faults();
     let earlier = EarlierRounds::read(&args.run, &plan)?;
     if !earlier.is_empty() {
         if plan.execution.is_watched() {
@@ -70,6 +71,7 @@ pub fn shrink(shrinking: Shrinking) -> Result<Exit, Failure> {
         return Err(Failure::usage("this search has no finding to shrink"));
     }
     ask_to_shrink(&mut plan);
+    plan.execution.is_replay = true;
     plan.config.time_ms = shrinking.time.map_or(SHRINK_MS, |time| time.as_millis().max(1) as u64);
     let from = Some(shrinking.run.as_path());
     run(plan, Requester::User { survey: &survey, from, runs_dir: &shrinking.runs_dir })

@@ -17,7 +17,12 @@ impl RunOptions {
     pub fn of(plan: &Plan) -> Self {
         let it = plan.execution;
         Self {
-            output: Output { details: it.details, json: it.json, per_key: it.per_key },
+            output: Output {
+                details: it.details,
+                json: it.json,
+                per_key: it.per_key,
+                is_replay: it.is_replay,
+            },
             counterexamples_max: it.counterexamples_max,
         }
     }

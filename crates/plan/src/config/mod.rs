@@ -631,7 +631,21 @@ impl Config {
                 "--atomic mixed is not supported by the --client-command protocol".into(),
             );
         }
-        if (workload.client == ClientName::Command) == workload.client_words().is_empty() {
+        if workload.client != ClientName::Command && workload.client_command.is_some() {
+            return refuse(format!(
+                "--client is {}, which runs no client-command: set it to \"command\", or remove \
+                 the command",
+                value_name(&workload.client)
+            ));
+        }
+        if workload.client == ClientName::Command && workload.client_command.is_none() {
+            return refuse(
+                "--client-command is missing, although the client is \"command\": give one, or \
+                 choose another client"
+                    .into(),
+            );
+        }
+        if workload.client == ClientName::Command && workload.client_words().is_empty() {
             return refuse(
                 "--client-command is not a valid command: pass a program and its arguments, with every quote closed"
                     .into(),

@@ -3,6 +3,7 @@
 mod aims;
 pub(crate) mod clock_drift;
 mod experiment;
+mod ineffective;
 mod listed;
 mod store_ids;
 

@@ -27,6 +27,27 @@ fn a_plan_is_the_same_after_it_was_written_and_read_and_has_a_line_for_each_faul
     assert_eq!(lines.count(), plan.faults.len());
 }
 
+#[test]
+fn a_command_for_another_client_is_blamed_on_the_field_client() {
+    let error = edited("/config/workload/client-command", json!("python3 worker.py"));
+    assert!(error.expect_err("unused").starts_with("config.workload.client: "));
+    let error = edited("/config/workload/client", json!("command")).expect_err("no command");
+    assert!(error.contains("--client-command is missing"), "{error}");
+}
+
+#[test]
+fn a_plan_with_an_impossible_raw_error_opens_but_cannot_be_run() {
+    let stored = include_bytes!("../../../../docs/plans/tikv-client-repeats-writes.json");
+    let mut plan: Value = serde_json::from_slice(stored).expect("JSON");
+    plan["kind"]["raw-sequences"]["sequences"][0]["steps"] =
+        json!([{"step": "put", "bytes": 8, "errors": {"fates": [{"fails-late": "not-leader"}]}}]);
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(file.path(), plan.to_string()).expect("written");
+    Plan::read(file.path()).expect("its run must open");
+    let error = Plan::named(file.path()).expect_err("impossible").to_string();
+    assert!(error.contains("steps[0]: no correct store gives a RawPut"), "{error}");
+}
+
 /// To change what a flag defaults to, edit `config/defaults.rs`. Stored plans rely on these values.
 #[test]
 fn an_omitted_field_keeps_its_meaning() {

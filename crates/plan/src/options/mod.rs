@@ -10,6 +10,7 @@ mod faults;
 mod given;
 mod goal;
 mod liveness;
+mod plan_terms;
 mod requested_faults;
 mod run;
 mod target;
@@ -19,6 +20,7 @@ mod workload;
 
 pub use given::Given;
 pub use goal::{Evidence, Goal};
+pub use plan_terms::in_plan_terms;
 pub use untested::Untested;
 
 use crate::{Plan, PlanError, config::Config};

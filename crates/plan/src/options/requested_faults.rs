@@ -60,7 +60,7 @@ impl Plan {
         })
     }
 
-    fn why_not_simulated(&self, spec: &FaultSpec) -> Option<String> {
+    pub(crate) fn why_not_simulated(&self, spec: &FaultSpec) -> Option<String> {
         let is_other_pool =
             matches!(spec.fault.action, Verb::Stall(Some(pool)) if pool != Pool::StoreWriter);
         (is_other_pool && self.config.target.capabilities().virtual_time)

@@ -16,6 +16,8 @@ pub struct RunContext {
     pub report: Option<String>,
     /// The command that repeats the run.
     pub repeat: Option<String>,
+    /// True if the user gave a plan instead of flags, so that advice names its fields.
+    pub is_replay: bool,
     /// The target's own troubles, in sentences.
     pub troubles: Vec<String>,
 }

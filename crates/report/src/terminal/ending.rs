@@ -47,7 +47,11 @@ pub(crate) fn of_extent(
     extent: Extent,
 ) -> Vec<String> {
     let rooms = Rooms { drawing: form.room(), columns: form.room() };
-    lines(&rows(judged, around, rooms, extent), form)
+    let mut rows = rows(judged, around, rooms, extent);
+    if around.is_replay {
+        frame::advise_in_plan_terms(&mut rows);
+    }
+    lines(&rows, form)
 }
 
 /// Returns the lines that describe one finding of interleavings in full.

@@ -98,6 +98,22 @@ pub const MARK: char = '✗';
 /// A space at which no line is broken.
 pub const JOINT: char = '\u{a0}';
 
+/// The labels of the rows that give advice.
+const ADVISING: [&str; 5] = ["do", "why?", "warning", "untested", "liveness"];
+
+/// Replaces the flags of `test` in all advice by the fields of a plan.
+pub(super) fn advise_in_plan_terms(rows: &mut [EndingRow]) {
+    let mut is_advice = false;
+    for row in rows {
+        if !row.label.is_empty() {
+            is_advice = ADVISING.contains(&row.label);
+        }
+        if is_advice && row.kind == Kind::Prose {
+            row.text = plan::options::in_plan_terms(&row.text);
+        }
+    }
+}
+
 impl EndingRow {
     /// Returns a row of words. Without a label it continues the row before.
     pub(crate) fn prose(label: &'static str, text: impl std::fmt::Display) -> Self {

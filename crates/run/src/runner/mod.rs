@@ -151,7 +151,11 @@ impl<'a> Run<'a> {
             };
             let fitted = preflight::fit(plan, &survey)?;
             for line in &fitted.lines {
-                self.progress.line(line);
+                if self.plan.execution.is_replay {
+                    self.progress.line(&plan::options::in_plan_terms(line));
+                } else {
+                    self.progress.line(line);
+                }
             }
             if fitted.plan != *self.plan {
                 write_whole(&self.directory.plan(), &fitted.plan.to_json()?)?;

@@ -213,3 +213,18 @@ fn a_starved_run_is_not_advised_to_add_load() {
         assert!(lines.iter().any(|it| it.contains(advice)), "{lines:#?}");
     }
 }
+
+#[test]
+fn the_advice_after_a_replay_names_the_fields_of_the_plan() {
+    use findings::{Finding, Kind};
+    let mut judged = judgement("valid");
+    judged.findings.push(Finding::new(Kind::Vacuous, "a name", "a sentence"));
+    let repeat = Some("jepsen-tikv test --time 6".into());
+    let around = RunContext { is_replay: true, repeat, ..RunContext::default() };
+    let text = summary(&judged.concluded(), &around, Form { width: 200, colour: false }).join("\n");
+    assert!(
+        text.contains("(config.time-ms), or with more operations (config.workload.rate)"),
+        "{text}"
+    );
+    assert!(text.contains("jepsen-tikv test --time"), "{text}");
+}
