@@ -2,6 +2,7 @@
 //! caught, and one that cannot be used is told of in a sentence.
 
 mod interleavings;
+mod nightly;
 mod progress;
 mod transactions;
 

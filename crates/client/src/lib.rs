@@ -35,8 +35,9 @@ pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, Re
 pub use keyspace::spoken_api;
 pub use pd_http::{PdHttp, PdHttpError};
 pub use program::{
-    ChildProcess, Program, ProgramClient, ProgramExit, ProgramFailure, ProgramNeeds,
-    ProgramOptions, ProgramTransactions, ScheduledApi, ScheduledProgram, StartProgram, Supervisor,
+    ChildProcess, HandshakeError, Program, ProgramClient, ProgramExit, ProgramFailure,
+    ProgramNeeds, ProgramOptions, ProgramTransactions, ProgramUse, ScheduledApi, ScheduledProgram,
+    StartProgram, Supervisor,
 };
 pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};
 pub use scripts::ScriptClient;

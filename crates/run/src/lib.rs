@@ -8,6 +8,7 @@
 //! | Module | Job |
 //! |---|---|
 //! | `runner`, [`simulate`] | The steps of a run, on real processes or in virtual time |
+//! | [`client_support`] | Asks a client program which plans it can execute |
 //! | `kinds` | What each kind of run does between the start and the end of its history |
 //! | `faults` | Executes the plan's faults, and prints their progress |
 //! | `observers` | Gather evidence during the run, and audit the cluster after it |
@@ -18,6 +19,7 @@
 //! | [`preflight`] | Before a run: its risks, the lengths of its faults, and the user's consent |
 //! | [`interrupt`] | Ctrl-C and other signals |
 
+pub mod client_support;
 mod error;
 mod faults;
 pub mod interrupt;

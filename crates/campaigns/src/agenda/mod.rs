@@ -86,9 +86,10 @@ pub struct Agenda {
     jobs: usize,
     /// The end of the limit that probes and rounds leave to other work.
     reserved_ms: u64,
-    /// Declared fixes, reproducers, standard tests, earlier failures and known issues, in this order.
+    /// Declared fixes, reproducers, standard tests, tests of the user's client, earlier failures and
+    /// known issues, in this order.
     first: VecDeque<Test>,
-    /// The second tries of the standard tests, by the label of the first.
+    /// The second tries of the tests that need a verdict, by the label of the first.
     second_tries: BTreeMap<String, Test>,
     unresolved: Vec<String>,
     reproducers: Vec<String>,
@@ -112,14 +113,14 @@ impl Agenda {
         first.sort_by_key(|it| {
             Share::of(&it.step) == Share::Repeats && !tests.reproducers.contains(&it.cell.label)
         });
-        let standard = first.iter().filter(|it| it.step.role == Role::StandardTest);
+        let required = first.iter().filter(|test| test.step.needs_verdict());
         let steps = chosen.iter().map(|it| (it.cell.label.clone(), it.step.clone())).collect();
         let gains = ended.iter().map(|it| (&*it.label, it.gain));
         Self {
             limit,
             jobs: 1,
             reserved_ms: 0,
-            second_tries: standard.map(|it| (it.cell.label.clone(), it.second_try())).collect(),
+            second_tries: required.map(|it| (it.cell.label.clone(), it.second_try())).collect(),
             first: first.into(),
             unresolved: tests.unresolved,
             reproducers: tests.reproducers,
@@ -249,7 +250,7 @@ impl Agenda {
     }
 
     fn next_candidate(&mut self, job: usize, usage: &Usage<'_>) -> Option<Test> {
-        // A search cannot pass without a verdict of its standard test, which a busy minute can spoil.
+        // A search cannot pass without a verdict of these tests, which a busy minute can spoil.
         let mut unlucky = usage.ended.iter().filter(|it| it.is_tolerated);
         let second_try = unlucky.find_map(|it| self.second_tries.remove(&it.label));
         second_try.or_else(|| self.first.pop_front()).or_else(|| {
@@ -316,18 +317,22 @@ impl Agenda {
         let new_ms = (probes_ms + usage.spent_ms(Share::EveryNight)) / jobs;
         let has_failed = ended.iter().any(|it| it.outcome >= RunOutcome::Invalid);
         match step.role {
-            Role::Fix { .. } => u64::MAX,
+            Role::Fix { .. } | Role::ClientTest { .. } => u64::MAX,
             // A few seconds that fit no test would be much of a very short limit.
             _ if step.is_new_test() && new_ms < self.limit.ms / 5 * 4 => {
                 left_ms + share.assumed_overhead_ms()
             }
             _ if step.is_new_test() => left_ms,
-            // Every open bug gets an answer, as long as the standard tests still fit.
+            // Every open bug gets an answer, as long as the required tests still fit. Those of a
+            // client run in any case, so they need not take all of a short limit.
             _ if self.reproducers.iter().any(|it| it == label) => {
-                let standard = self.first.iter().filter(|it| it.step.role == Role::StandardTest);
-                left_ms.saturating_sub(
-                    standard.map(|it| it.cell.time_ms + share.assumed_overhead_ms()).sum(),
-                )
+                let needed_ms = |is_meant: fn(&Role) -> bool| -> u64 {
+                    let tests = self.first.iter().filter(|test| is_meant(&test.step.role));
+                    tests.map(|test| test.cell.time_ms + share.assumed_overhead_ms()).sum()
+                };
+                let standard_ms = needed_ms(|role| *role == Role::StandardTest);
+                let client_ms = needed_ms(|role| matches!(role, Role::ClientTest { .. }));
+                left_ms.saturating_sub(standard_ms + client_ms.min(self.limit.ms / 3))
             }
             // Otherwise a failed job would pass the next time only because other probes ran.
             _ if !has_failed && self.unresolved.iter().any(|it| it == label) => left_ms,

@@ -18,7 +18,7 @@ pub enum Share {
     SelfTest,
     /// Earlier failures and known issues.
     Repeats,
-    /// Declared fixes and the standard test.
+    /// Declared fixes, the standard test, and the tests of the user's client.
     EveryNight,
     /// Probes, or the cells of a matrix.
     Probes,
@@ -71,7 +71,7 @@ impl Share {
             | Role::Triage { .. }
             | Role::KnownIssue { .. }
             | Role::Missing => Self::Repeats,
-            Role::Fix { .. } | Role::StandardTest => Self::EveryNight,
+            Role::Fix { .. } | Role::StandardTest | Role::ClientTest { .. } => Self::EveryNight,
             Role::Probe { .. } | Role::Cell { .. } | Role::Random => Self::Probes,
             Role::Round { .. } => Self::Rounds,
         }

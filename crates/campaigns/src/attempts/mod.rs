@@ -97,6 +97,10 @@ impl Attempts {
         self.interrupt.urgency() != Urgency::None
     }
 
+    pub(crate) fn interrupt(&self) -> &Interrupt {
+        &self.interrupt
+    }
+
     pub(crate) fn children(&self) -> &Children {
         &self.children
     }

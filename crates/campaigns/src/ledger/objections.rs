@@ -2,10 +2,10 @@
 //!
 //! A search without a failure passes if it lacks nothing, all its runs had the same builds, no
 //! unknown run may hide a failure, and everything that the user named was tested. Half of its runs
-//! must have a verdict, and on each target so must the standard test, half of the rounds, and half
-//! of their audits.
+//! must have a verdict, and on each target so must the standard test, each test that the user's
+//! client supports, half of the rounds, and half of their audits.
 
-use super::{Builds, Record, Role, RunOutcome, Scope};
+use super::{Builds, Record, Role, RunOutcome, Scope, Step};
 use std::{collections::BTreeSet, fmt};
 use text::words::counted;
 
@@ -39,9 +39,10 @@ pub struct Undecided {
 }
 
 /// The parts of a search that other runs cannot make up for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Part {
-    StandardTest,
+    /// The standard test or a client's test, with its name.
+    Test(String),
     Rounds,
     Audits,
 }
@@ -59,7 +60,7 @@ pub(super) fn all(
     all.extend(missing.map(|record| Objection::Missing(record.reason().into())));
     all.extend(change_of_build(records).map(Objection::MixedBuilds));
     for target in records.iter().map(|it| &it.step.target).collect::<BTreeSet<_>>() {
-        let parts = standard_test(records, target).into_iter().chain(rounds(records, target));
+        let parts = required_tests(records, target).into_iter().chain(rounds(records, target));
         all.extend(parts.map(Objection::Undecided));
     }
     let tests = || records.iter().filter(|it| it.step.is_new_test() || !scope.needs_new_tests);
@@ -86,19 +87,31 @@ fn change_of_build(records: &[Record]) -> Option<String> {
     })
 }
 
-/// One verdict suffices, since a standard test without one gets a second try.
-fn standard_test(records: &[Record], target: &str) -> Option<Undecided> {
-    let is_due = |it: &&Record| {
-        it.step.role == Role::StandardTest
-            && it.step.target == target
-            && !it.skip.as_ref().is_some_and(super::Skip::is_impossible)
+/// Returns the steps on a target that need a verdict, and have none.
+fn required_tests(records: &[Record], target: &str) -> Vec<Undecided> {
+    let mut steps: Vec<&Step> = Vec::new();
+    for step in records.iter().map(|record| &record.step) {
+        if step.needs_verdict() && step.target == target && !steps.contains(&step) {
+            steps.push(step);
+        }
+    }
+    steps.into_iter().filter_map(|step| required_test(records, step)).collect()
+}
+
+/// One verdict suffices, since a test without one gets a second try.
+fn required_test(records: &[Record], step: &Step) -> Option<Undecided> {
+    let is_due = |record: &&Record| {
+        record.step == *step && !record.skip.as_ref().is_some_and(super::Skip::is_impossible)
     };
     let tries: Vec<&Record> = records.iter().filter(is_due).collect();
-    let last = tries.iter().max_by_key(|it| it.runs > 0)?;
+    if tries.iter().any(|record| record.outcome.is_verdict()) {
+        return None;
+    }
+    let last = tries.iter().max_by_key(|record| record.runs > 0)?;
     let all = count(tries.iter().copied());
     let why = last.skip.as_ref().map_or_else(|| last.why_undecided(), ToString::to_string);
-    let it = Undecided { part: Part::StandardTest, target: target.into(), steps: all, all, why };
-    tries.iter().all(|it| !it.outcome.is_verdict()).then_some(it)
+    let part = Part::Test(step.name_in_sentence());
+    Some(Undecided { part, target: step.target.clone(), steps: all, all, why })
 }
 
 fn rounds(records: &[Record], target: &str) -> Option<Undecided> {
@@ -117,9 +130,9 @@ fn rounds(records: &[Record], target: &str) -> Option<Undecided> {
 }
 
 impl Part {
-    pub fn name(self) -> &'static str {
+    pub fn name(&self) -> &str {
         match self {
-            Self::StandardTest => "standard test",
+            Self::Test(name) => name,
             Self::Rounds => "rounds",
             Self::Audits => "audits",
         }
@@ -132,8 +145,8 @@ impl fmt::Display for Undecided {
         let on = if target.is_empty() { String::new() } else { format!(" on {target}") };
         let most = format!("{steps} of {}{on}", counted(all, "round"));
         match part {
-            Part::StandardTest if *all == 0 => write!(f, "the standard test{on} {why}"),
-            Part::StandardTest => write!(f, "the standard test{on} came to no verdict ({why})"),
+            Part::Test(name) if *all == 0 => write!(f, "the {name}{on} {why}"),
+            Part::Test(name) => write!(f, "the {name}{on} came to no verdict ({why})"),
             Part::Rounds => write!(f, "{most} came to no verdict (the last: {why})"),
             Part::Audits => write!(f, "the audit of {most} decided nothing (the last: {why})"),
         }
@@ -161,15 +174,17 @@ impl fmt::Display for Objection {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ledger::{Skip, Skipped, Step, Tally, builds::tests::tikv, tests::record};
+    use crate::ledger::{Skip, Skipped, Tally, builds::tests::tikv, tests::record};
     use findings::{Finding, Kind, RunVerdict};
 
-    /// Each letter is a run on a target `a`: `s` the standard test and `r` a round, in capitals if it
-    /// was too short, and `u` a round with an undecided audit. Many valid probes follow.
+    /// Each letter is a run on a target `a`: `s` the standard test, `c` and `d` two tests of a
+    /// client, and `r` a round, in capitals if it was too short, and `u` a round with an undecided
+    /// audit. Many valid probes follow.
     fn records(runs: &str) -> Vec<Record> {
         let of_letter = |letter: char| {
             let role = match letter.to_ascii_lowercase() {
                 's' => Role::StandardTest,
+                name @ ('c' | 'd') => Role::ClientTest { name: name.into() },
                 'r' | 'u' => Role::Round { number: 1 },
                 _ => Role::Probe { name: "p".into() },
             };
@@ -188,12 +203,14 @@ mod tests {
     }
 
     #[test]
-    fn no_number_of_probes_makes_up_for_the_standard_test_the_rounds_or_their_audits() {
+    fn no_number_of_probes_makes_up_for_a_required_test_the_rounds_or_their_audits() {
         for (runs, expected) in [
             ("", ""),
             ("srRu", ""),
             ("SsrR", ""),
             ("SSr", "the standard test on a came to no verdict (too short: why)"),
+            ("sCcd", ""),
+            ("sCCd", "the test c on a came to no verdict (too short: why)"),
             ("srRR", "2 of 3 rounds on a came to no verdict (the last: too short: why)"),
             ("suur", "the audit of 2 of 3 rounds on a decided nothing (the last: no route)"),
         ] {
@@ -216,6 +233,16 @@ mod tests {
         for (reason, expected) in [(Skip::NoTime, late), (Skip::Impossible(String::new()), "")] {
             let skipped = Skipped { label: String::new(), step: Role::StandardTest.into(), reason };
             assert_eq!(objections(&[records("r"), vec![skipped.into()]].concat()), expected);
+        }
+    }
+
+    #[test]
+    fn a_test_of_a_client_must_run_unless_the_client_does_not_support_it() {
+        let lost = "the test c did not start, because a shard is missing or unfinished";
+        for (reason, expected) in [(Skip::NoShard, lost), (Skip::Impossible(String::new()), "")] {
+            let step = Role::ClientTest { name: "c".into() }.into();
+            let skipped = Skipped { label: String::new(), step, reason };
+            assert_eq!(objections(&[records("sd"), vec![skipped.into()]].concat()), expected);
         }
     }
 

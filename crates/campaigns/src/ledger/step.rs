@@ -23,6 +23,10 @@ pub enum Role {
         bug: String,
     },
     StandardTest,
+    /// A test of the user's client program.
+    ClientTest {
+        name: String,
+    },
     /// A plan that failed before. `issue` is the known issue that it was then run to show.
     EarlierFailure {
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -66,8 +70,22 @@ impl Step {
 
     /// Returns true if it looks for any bug, and not for one that is known already.
     pub(crate) fn is_new_test(&self) -> bool {
-        use Role::{Cell, Probe, Random, Round, StandardTest};
-        matches!(self.role, StandardTest | Probe { .. } | Cell { .. } | Round { .. } | Random)
+        use Role::{Cell, Probe, Random, Round};
+        self.needs_verdict()
+            || matches!(self.role, Probe { .. } | Cell { .. } | Round { .. } | Random)
+    }
+
+    /// Returns true if no other run can make up for it, so that it gets a second try.
+    pub(crate) fn needs_verdict(&self) -> bool {
+        matches!(self.role, Role::StandardTest | Role::ClientTest { .. })
+    }
+
+    /// Names a step that [needs a verdict](Self::needs_verdict), without its target.
+    pub(crate) fn name_in_sentence(&self) -> String {
+        match &self.role {
+            Role::ClientTest { name } => format!("test {name}"),
+            _ => "standard test".into(),
+        }
     }
 
     /// Returns the known bug or issue that it was started to show.
@@ -130,6 +148,7 @@ impl StepReason {
             Role::KnownIssue { .. } => Self::KnownIssue,
             Role::Missing => Self::NotTested,
             Role::StandardTest
+            | Role::ClientTest { .. }
             | Role::Probe { .. }
             | Role::Cell { .. }
             | Role::Round { .. }

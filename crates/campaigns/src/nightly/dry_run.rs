@@ -105,6 +105,9 @@ impl Forecast {
             };
             text::result(format_args!("{} {reason}", counted(count, "plan")));
         }
+        if settings.client_command.is_some() {
+            text::result("the client program will get only those of its tests that it supports");
+        }
     }
 
     /// Names the standard tests and the user's values that would not run.

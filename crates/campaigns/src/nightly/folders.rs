@@ -56,9 +56,14 @@ pub fn copy_tree(from: &Path, to: &Path) -> Result<(), CampaignError> {
     copy_below(from, to).map_err(|error| CampaignError::File("create", to.into(), error))
 }
 
+/// Returns the folder of all runs, and creates it.
+pub fn runs(night: &Path) -> Result<PathBuf, CampaignError> {
+    subfolder(night, "runs")
+}
+
 /// Returns the folder for the run of a step, and creates its parent.
 pub fn run(night: &Path, label: &str) -> Result<PathBuf, CampaignError> {
-    Ok(subfolder(night, "runs")?.join(file_name::of(label)))
+    Ok(runs(night)?.join(file_name::of(label)))
 }
 
 /// Returns the path for the archive of a step, and creates its parent.

@@ -78,6 +78,24 @@ impl Matrix {
         self.impossible.push((label, why));
     }
 
+    /// Gives a cell another plan of the same length.
+    pub(super) fn replace_plan(&mut self, label: &str, plan: Plan) {
+        if let Some(cell) = self.cells.iter_mut().find(|cell| cell.label == label) {
+            cell.plan = plan;
+        }
+    }
+
+    /// Returns true if a shard keeps this cell of a sweep.
+    pub(super) fn is_in(&self, shard: Shard, label: &str) -> bool {
+        self.probe_places.get(label).is_some_and(|place| shard.has_place(*place))
+    }
+
+    /// Makes a cell impossible. The others keep their shards.
+    pub(super) fn rule_out(&mut self, label: &str, why: String) {
+        self.cells.retain(|cell| cell.label != label);
+        self.impossible.push((label.into(), why));
+    }
+
     pub(super) fn step_of(&self, label: &str) -> Step {
         self.steps.get(label).cloned().unwrap_or_default()
     }
@@ -150,8 +168,6 @@ impl Matrix {
                 _ => (Some(usize::MAX), None),
             }
         });
-        // The user's client program is tested every night.
-        self.cells.sort_by_key(|cell| cell.plan.config.workload.client_command.is_none());
         let of_group =
             |it: &Group| it.rounds.iter().filter_map(|it| last_run(&it.cell.label)).max();
         for series in &mut self.rounds {

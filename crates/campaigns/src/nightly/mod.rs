@@ -14,6 +14,7 @@ mod annotations;
 mod blame;
 mod bugs;
 mod classify;
+mod client_tests;
 mod disk_limit;
 mod dry_run;
 mod earlier;
@@ -204,6 +205,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     if (header.seed, &whole.settings) != (seed, &args.settings) {
         matrix = matrix::combine(&whole.settings, header.seed, read)?;
     }
+    client_tests::fit(&mut matrix, header.shard, &results, attempts.interrupt());
     let earlier = Earlier::of(&results.past);
     arrange(&mut matrix, &header, &earlier);
     let (rows, past, failing) =

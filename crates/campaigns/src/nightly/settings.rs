@@ -385,11 +385,11 @@ impl NightSettings {
                 return if name.is_empty() { values[..2].join(".") } else { name };
             }
             Role::StandardTest => STANDARD_TEST.into(),
-            Role::Probe { name } => name.clone(),
+            Role::Probe { name } | Role::ClientTest { name } => name.clone(),
             Role::Round { number } => format!("round-{number}"),
             _ => return label.clone(),
         };
-        // The second try of a standard test keeps its whole label.
+        // The second try of a test keeps its whole label.
         let is_plain = self.targets.len() == 1 && *label == format!("{name}.{}", step.target);
         if is_plain { name } else { label.clone() }
     }

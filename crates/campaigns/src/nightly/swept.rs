@@ -1,5 +1,5 @@
-//! The cells of a night that sweeps: the standard test, and the probes and rounds of `fuzz`, on
-//! each target of the settings.
+//! The cells of a night that sweeps: the standard test, the tests of clients, and the probes and
+//! rounds of `fuzz`, on each target of the settings.
 
 use super::{
     matrix::{Matrix, ReadPlan, words},
@@ -14,7 +14,7 @@ use crate::{
 use histories::Shard;
 use plan::{
     Execution, Plan, PlanError, Request,
-    config::{ApiVersion, ClientName, Config},
+    config::{ApiVersion, Config},
     stress::Stress,
 };
 
@@ -27,6 +27,8 @@ pub const STANDARD_TEST: &str = "standard-test";
 /// The standard tests of all targets share a quarter of the limit, and each has a length in this range.
 const STANDARD_DIVISOR: u64 = 4;
 const STANDARD_SECONDS: (u64, u64) = (15, 300);
+/// The tests of the user's client on all targets share another quarter.
+const CLIENT_DIVISOR: u64 = 4;
 
 /// Returns the rounds, and the cells in an order in which neighbours can share a cluster.
 pub fn of(
@@ -66,7 +68,7 @@ pub fn with_first_groups(
         let standard = standard_test(settings, seed, &space).map_err(|it| it.to_string());
         // A probe's place decides its shard, and earlier releases had no standard test.
         probes.push((u64::MAX, sweep.test(STANDARD_TEST, Role::StandardTest, standard)));
-        for test in client_probes(settings, &sweep, &space, read)? {
+        for test in client_tests(settings, &sweep, &space, read)? {
             probes.push((u64::MAX, test));
         }
     }
@@ -87,8 +89,8 @@ pub fn with_first_groups(
     Ok(matrix)
 }
 
-/// Returns the searches with the user's client program, and on real TiKV those with tikv-client.
-fn client_probes(
+/// Returns the tests of the user's client program, and on real TiKV the searches with tikv-client.
+fn client_tests(
     settings: &NightSettings,
     sweep: &Sweep,
     space: &Space,
@@ -101,10 +103,11 @@ fn client_probes(
         read(&flags.map(str::to_owned)).map_err(|reason| {
             CampaignError::Settings(format!("the client program {command} cannot be run: {reason}"))
         })?;
-        tests.extend(sweep.of_client("client", ClientName::Command, Some(&command))?);
+        let share_s = settings.budget.ms / 1_000 / CLIENT_DIVISOR / settings.targets.len() as u64;
+        tests.extend(sweep.of_client_program(&command, share_s)?);
     }
     if space.target.capabilities().controls_tikv() {
-        tests.extend(sweep.of_client("tikv-client", ClientName::TikvClient, None)?);
+        tests.extend(sweep.of_tikv_client()?);
     }
     Ok(tests)
 }
@@ -222,23 +225,6 @@ mod tests {
             matrix.cells.iter().map(|it| &*it.label).collect();
         assert_eq!(labels.len(), matrix.cells.len());
         assert!(labels.contains("raw-leases.embedded-2"), "{labels:?}");
-    }
-
-    #[test]
-    fn a_client_program_gets_both_searches_before_probes_that_have_waited_longer() {
-        let settings = NightSettings {
-            targets: vec!["embedded".into()],
-            client_command: Some("/bin/true secret".into()),
-            ..Default::default()
-        };
-        let mut matrix = of(&settings, 1, &read).expect("a sweep");
-        matrix.longest_waiting_first(|label| Some(usize::from(label.starts_with("client-"))));
-        let first = &matrix.cells[..2];
-        let program = settings.client_program();
-        assert!(first.iter().all(|cell| cell.plan.config.workload.client_command == program));
-        let of_client: Vec<_> = first.iter().map(|cell| &*cell.label).collect();
-        assert_eq!(of_client, ["client-transactions.embedded", "client-raw.embedded"]);
-        assert!(!format!("{:?}", settings.hidden()).contains("secret"));
     }
 
     #[test]

@@ -6,7 +6,7 @@ use super::{
     summary::Summary,
     triage::{Line, Triaged},
 };
-use crate::ledger::{Record, RunOutcome, Skip, StepReason};
+use crate::ledger::{Record, Role, RunOutcome, Skip, StepReason};
 use report::{Form, command_lines};
 use std::path::Path;
 use text::words::{counted, wrapped};
@@ -21,8 +21,17 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     for row in summary.undecided() {
         page.undecided(row, summary, night);
     }
-    for it in summary.skipped.iter().filter(|it| matches!(it.reason, Skip::Unusable(_))) {
-        page.text("skipped", &format!("{} {}", it.label, it.reason));
+    for skipped in &summary.skipped {
+        match (&skipped.reason, &skipped.step.role) {
+            (Skip::Unusable(_), _) => {
+                page.text("skipped", &format!("{} {}", skipped.label, skipped.reason));
+            }
+            (Skip::Impossible(why), Role::ClientTest { .. }) => {
+                let name = summary.settings.short_label(&skipped.clone().into());
+                page.text("untested", &format!("{name}: {why}"));
+            }
+            _ => {}
+        }
     }
     page.lines.extend(summary.warnings(night).lines(form));
     for sentence in self_tests::distrust(&summary.rows)

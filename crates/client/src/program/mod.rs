@@ -17,6 +17,7 @@ mod pool;
 mod process;
 mod scheduled;
 mod supervisor;
+mod support;
 #[cfg(test)]
 mod tests;
 mod transactions;
@@ -37,6 +38,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 pub use supervisor::{ChildProcess, ProgramExit, Supervisor};
+pub use support::{HandshakeError, ProgramUse};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::{Instant, timeout_at};
 pub use transactions::ProgramTransactions;

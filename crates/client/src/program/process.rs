@@ -4,6 +4,7 @@ use super::{
     LIBRARY_SHARE, Program, ProgramOptions,
     abilities::{Abilities, CommonAbilities, ProgramNeeds, RawAbilities},
     supervisor::ChildProcess,
+    support::HandshakeError,
 };
 use proto::kvrpcpb::ApiVersion;
 use serde::Deserialize;
@@ -81,39 +82,61 @@ impl Handshake {
         Self { is_scheduled: true, ..self }
     }
 
-    fn check(&self, response: &[u8]) -> Result<Abilities, String> {
+    fn check(&self, response: &[u8]) -> Result<Abilities, HandshakeError> {
+        use HandshakeError::{Failed, Rejected, Unsupported};
         let protocol = match serde_json::from_slice(response) {
             Ok(Ready::Serves { protocol }) => protocol,
-            Ok(Ready::Refuses { error }) => {
-                return Err(format!("the client program reported an error: {error}"));
-            }
-            Err(_) => return Err(not_understood(response)),
+            Ok(Ready::Refuses { error }) => return Err(Rejected(super::excerpt(&error))),
+            Err(_) => return Err(Failed(not_understood(response))),
         };
-        let invalid = |error| format!("{}: {error}", not_understood(response));
+        let invalid = |error| Failed(format!("{}: {error}", not_understood(response)));
         let common: CommonAbilities = serde_json::from_slice(response).map_err(invalid)?;
         if self.is_scheduled {
-            common.check_library()?;
+            common.check_library().map_err(Failed)?;
         }
         match (protocol, &self.needs) {
-            (1, None) if self.is_scheduled && !common.scheduled => {
-                Err("the client program lacks what this run needs: a scheduled mode".to_owned())
-            }
+            (1, None) if self.is_scheduled && !common.scheduled => Err(Unsupported(
+                "the client program lacks what this run needs: a scheduled mode".to_owned(),
+            )),
             (1, None) => {
                 let raw: RawAbilities = serde_json::from_slice(response).map_err(invalid)?;
-                let mut abilities = raw.checked()?;
+                let mut abilities = raw.checked().map_err(Unsupported)?;
                 abilities.common = common;
                 Ok(abilities)
             }
             (2, Some(needs)) => {
                 let mut abilities: Abilities = serde_json::from_slice(response).map_err(invalid)?;
                 abilities.common = common;
-                needs.check(&abilities, self.is_scheduled).map(|()| abilities)
+                needs.check(&abilities, self.is_scheduled).map_err(Unsupported)?;
+                Ok(abilities)
             }
-            (_, None) => Err(format!("the client program uses protocol version {protocol}, not 1")),
-            (_, Some(_)) => Err(format!(
+            (_, None) => Err(Unsupported(format!(
+                "the client program uses protocol version {protocol}, not 1"
+            ))),
+            (_, Some(_)) => Err(Unsupported(format!(
                 "the client program uses protocol version {protocol}, and transactions need version 2"
-            )),
+            ))),
         }
+    }
+
+    /// Sends the first line to a new process, and checks its response.
+    pub(super) async fn exchange(
+        &self,
+        program: io::Result<Program>,
+    ) -> Result<(Requests, Replies, Abilities, Box<dyn Any + Send>), HandshakeError> {
+        use HandshakeError::Failed;
+        let refused = |error| Failed(format!("cannot start the client program: {error}"));
+        let Program { requests, replies, process } = program.map_err(refused)?;
+        let mut requests = Requests(requests);
+        let mut replies = Replies(BufReader::new(replies));
+        // A program that exits at once may not take the line. What it printed says more.
+        let line = self.line.to_string();
+        let greet = async { (requests.send(line.as_bytes()).await, replies.receive().await) };
+        let late = |_| Failed(format!("the client program was not ready within {READY_WITHIN:?}"));
+        let (sent, response) = timeout(READY_WITHIN, greet).await.map_err(late)?;
+        let abilities = self.check(&response.map_err(Failed)?)?;
+        sent.map_err(Failed)?;
+        Ok((requests, replies, abilities, process))
     }
 }
 
@@ -123,28 +146,18 @@ impl Process {
         program: io::Result<Program>,
         handshake: &Handshake,
     ) -> Result<Self, String> {
-        let started = async {
-            let refused = |error: io::Error| format!("cannot start the client program: {error}");
-            let Program { requests, replies, process } = program.map_err(refused)?;
-            let (mut requests, mut replies) =
-                (Requests(requests), Replies(BufReader::new(replies)));
-            // A program that exits at once may not take the line. What it printed says more.
-            let line = handshake.line.to_string();
-            let greet = async { (requests.send(line.as_bytes()).await, replies.receive().await) };
-            let late = |_| format!("the client program was not ready within {READY_WITHIN:?}");
-            let (sent, response) = timeout(READY_WITHIN, greet).await.map_err(late)?;
-            let abilities = handshake.check(&response?)?;
-            sent.map(|()| Self {
-                requests,
-                replies,
-                abilities,
-                running: process,
-                owes_response: false,
-                has_failed: false,
-                has_closed_pipe: false,
-            })
-        };
-        started.await.map_err(|why| format!("{why}; its log is {}", handshake.log.display()))
+        let with_log = |error| format!("{error}; its log is {}", handshake.log.display());
+        let (requests, replies, abilities, running) =
+            handshake.exchange(program).await.map_err(with_log)?;
+        Ok(Self {
+            requests,
+            replies,
+            abilities,
+            running,
+            owes_response: false,
+            has_failed: false,
+            has_closed_pipe: false,
+        })
     }
 
     pub(super) async fn ask(&mut self, line: &[u8]) -> Result<Vec<u8>, String> {
@@ -208,7 +221,7 @@ mod tests {
         };
         assert_eq!(check("client-java"), Ok("client-java".to_owned()));
         for name in ["client go", "client-go\n", &"a".repeat(41)] {
-            assert!(check(name).expect_err(name).contains("`library` must be"));
+            assert!(check(name).expect_err(name).to_string().contains("`library` must be"));
         }
     }
 }

@@ -2,10 +2,10 @@
 //! PD's clock jumps.
 
 use super::{
-    Program, ProgramNeeds, ProgramOptions,
+    Program, ProgramOptions, ProgramUse,
     abilities::Abilities,
     messages::{self, Response, broken},
-    process::{Handshake, Process, Replies, Requests},
+    process::{Process, Replies, Requests},
     raw_outcome,
     supervisor::ChildProcess,
 };
@@ -50,8 +50,7 @@ impl ScheduledProgram {
         options: &ProgramOptions,
         api: ScheduledApi,
     ) -> BoxFuture<'static, Result<Self, String>> {
-        let needs = (api == ScheduledApi::Transactional).then(ProgramNeeds::of_scheduler);
-        let handshake = Handshake::new(options, needs).scheduled();
+        let handshake = ProgramUse::Scheduled(api).handshake(options);
         Box::pin(async move {
             let Process { requests, replies, abilities, running, .. } =
                 Process::start(program, &handshake).await?;

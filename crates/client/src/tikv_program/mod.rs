@@ -37,6 +37,8 @@ struct Handshake {
     pd: Vec<String>,
     atomic: bool,
     api_version: u8,
+    #[serde(default)]
+    scheduled: bool,
 }
 
 /// The field that all requests have.
@@ -66,6 +68,10 @@ pub fn serve_tikv_client() -> io::Result<()> {
     })?;
     let Some(first) = lines.blocking_recv() else { return Ok(()) };
     let handshake: Handshake = serde_json::from_slice(&first)?;
+    if !handshake.scheduled {
+        // Its calls never time out, so it would hang under the faults of a workload.
+        return respond(br#"{"error":"this program has only a scheduled mode"}"#);
+    }
     let mut greeting = abilities(handshake.protocol);
     // The crate's background tasks end with their runtime.
     while let End::Reset =

@@ -7,7 +7,7 @@
 
 mod clients;
 pub(crate) mod header;
-mod program_transactions;
+pub(crate) mod program_transactions;
 mod real;
 mod request_file;
 pub(crate) mod session;

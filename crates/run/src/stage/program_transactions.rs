@@ -11,6 +11,17 @@ pub(crate) fn of(
     (start, program): (StartProgram, ProgramOptions),
     options: &TransactionalOptions,
 ) -> ProgramTransactions {
+    // The stage allows only the options that all stores have.
+    ProgramTransactions::new(
+        (start, &program),
+        (options, needs(config, options)),
+        config.seed,
+        None,
+    )
+}
+
+/// Returns what a program must declare to execute them.
+pub(crate) fn needs(config: &Config, options: &TransactionalOptions) -> ProgramNeeds {
     let workload = &config.workload;
     let mut needs = ProgramNeeds::of_workload(options);
     if workload.transactions.mode != TransactionMode::Optimistic {
@@ -22,6 +33,5 @@ pub(crate) fn of(
     if workload.name.spec().needs_direct_client {
         needs = needs.with_all_steps();
     }
-    // The stage allows only the options that all stores have.
-    ProgramTransactions::new((start, &program), (options, needs), config.seed, None)
+    needs
 }

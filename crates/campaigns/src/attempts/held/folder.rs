@@ -16,7 +16,7 @@ const LOCK: &str = "lock";
 
 /// The folder of one job, which is removed with this value.
 #[derive(Debug)]
-pub(super) struct ClustersFolder {
+pub(crate) struct ClustersFolder {
     folder: TempDir,
     _lock: File,
 }

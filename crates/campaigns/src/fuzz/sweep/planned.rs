@@ -10,22 +10,16 @@ use crate::{
     fuzz::Space,
     ledger::{self, Role, Skip, Skipped},
 };
-use plan::{
-    Execution,
-    config::{ClientName, TargetConfig, UserCommand},
-};
+use plan::{Execution, config::TargetConfig};
 use std::{collections::VecDeque, ops::Range, sync::Arc};
 use targets::servers::has_failpoints;
 
 const FIRST_LATER: u64 = FIRST_PASS.len() as u64;
 
-/// The probes whose episodes a client library can run, and their names with one.
-const OF_CLIENTS: [(&str, &str); 2] = [("interleavings", "transactions"), ("raw-sequences", "raw")];
-
 /// What the plans of one target are made from.
 #[derive(Debug, Clone)]
 pub struct Sweep {
-    seed: u64,
+    pub(super) seed: u64,
     pub(super) space: Space,
     /// The name of the target, which ends each label unless it is empty.
     target: String,
@@ -79,27 +73,6 @@ impl Sweep {
     /// combinations on a target without rounds.
     pub fn later(&self, clusters: Range<u64>) -> Result<Vec<Planned>, CampaignError> {
         self.planned(FIRST_LATER + clusters.start..FIRST_LATER + clusters.end)
-    }
-
-    /// Returns the searches of episodes with a client library. Their names begin with `name`.
-    pub fn of_client(
-        &self,
-        name: &str,
-        client: ClientName,
-        command: Option<&UserCommand>,
-    ) -> Result<Vec<Result<Test, Impossible>>, CampaignError> {
-        let mut tests = Vec::new();
-        for (probe, suffix) in OF_CLIENTS {
-            for step in plans::chosen_steps(self.seed, &self.space, &[probe.to_owned()]) {
-                let mut config = step.config(&self.space)?;
-                config.workload.client = client;
-                config.workload.client_command = command.cloned();
-                let name = format!("{name}-{suffix}");
-                let plan = step.plan(config).map_err(|error| error.to_string());
-                tests.push(self.test(&name, Role::Probe { name: name.clone() }, plan));
-            }
-        }
-        Ok(tests)
     }
 
     /// Returns its rounds, of which none is planned yet; `None` if its target can have none.

@@ -184,6 +184,12 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
 }
 
 impl Step {
+    /// Returns a step that is no part of the first pass, and has a cluster of its own.
+    pub(super) fn alone(probe: Probe, setup: Setup, seed: u64, space: &Space) -> Self {
+        let api_version = space.api_version;
+        Self { cluster: 0, round: None, seed, probe, setup, api_version, stress_seed: None }
+    }
+
     /// Returns the plan, or the reason why the machine or the build cannot run it.
     pub(crate) fn possible_plan(
         &self,

@@ -56,7 +56,12 @@ pub struct Batch {
     pub probes: &'static [Probe],
 }
 
-const fn probe(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
+pub(super) const fn probe(
+    name: &'static str,
+    seconds: u64,
+    load: Load,
+    faults: &'static str,
+) -> Probe {
     Probe {
         name,
         seconds,

@@ -1,6 +1,9 @@
 //! Generates `docs/probes.md` from the declarations of the probes, and tests that it is current.
 
-use super::probes::{COVERED_BY_ROUNDS, FIRST_PASS, Probe, RETIRED};
+use super::{
+    clients::{SEARCH_SECONDS, SEARCHES, UNDER_FAULTS},
+    probes::{COVERED_BY_ROUNDS, FIRST_PASS, Probe, RETIRED},
+};
 
 const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/probes.md");
 
@@ -11,11 +14,18 @@ A *probe* is a short test that aims at one mechanism of TiKV. A [nightly run](ni
 that have waited longest, and `fuzz --probe NAME` runs one.
 The times exclude starting the cluster and checking. A short time limit cuts those that generate \
 their own requests or faults.
-A nightly run also has the [probes of clients](clients.md#search-for-a-librarys-bugs).
 ";
 
 const ONLY_IF_NAMED: &str =
     "On TiKV, the following run only if you name them, because rounds or other probes cover them.";
+
+const OF_CLIENTS: &str = "\
+## Tests of clients
+
+Only a nightly run has these. Your [client program](nightly-reference.md#test-a-client) gets each that it \
+supports, every time. On TiKV, the two searches also run with tikv-client, as the probes \
+`tikv-client-transactions` and `tikv-client-raw`.
+";
 
 /// What each probe tests.
 const SUBJECTS: &[(&str, &str)] = &[
@@ -110,10 +120,31 @@ fn table(mut probes: Vec<&Probe>) -> String {
     lines.join("\n")
 }
 
+fn client_table() -> String {
+    let mut lines = vec!["| Test | Runs | Seconds |".to_owned(), "|---|---|---|".to_owned()];
+    let mut add = |suffix: &str, runs: String, (least, most): (u64, u64)| {
+        lines.push(format!("| `client-{suffix}` | {runs} | {least} to {most} |"));
+    };
+    for test in UNDER_FAULTS {
+        let workload = plan::config::value_name(&test.load.workload);
+        let runs = format!("`{workload}`, with pauses and kills of leaders for {} s", test.fault_s);
+        add(test.suffix, runs, test.seconds());
+    }
+    for (probe, suffix) in SEARCHES {
+        add(suffix, format!("The probe `{probe}`, through the library"), SEARCH_SECONDS);
+    }
+    lines.join("\n")
+}
+
 fn page() -> String {
     let (default, named): (Vec<_>, Vec<_>) =
         probes().partition(|probe| runs_on_tikv_by_default(probe));
-    format!("{INTRODUCTION}\n{}\n\n{ONLY_IF_NAMED}\n\n{}\n", table(default), table(named))
+    format!(
+        "{INTRODUCTION}\n{}\n\n{ONLY_IF_NAMED}\n\n{}\n\n{OF_CLIENTS}\n{}\n",
+        table(default),
+        table(named),
+        client_table()
+    )
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn test_name(row: &Record, varies: impl Fn(usize) -> bool) -> Option<String> {
         Role::StandardTest => "standard-test".into(),
         Role::Round { .. } => "rounds".into(),
         Role::Random => "random combinations".into(),
-        Role::Probe { name } => name.clone(),
+        Role::Probe { name } | Role::ClientTest { name } => name.clone(),
         Role::KnownIssue { name } => format!("known.{name}"),
         Role::Triage { .. } => "triage".into(),
         Role::Cell { values } => {
