@@ -72,6 +72,7 @@ mod tiup;
 mod transaction_findings;
 mod transcript;
 mod transport;
+mod unchecked_builds;
 mod walkthrough;
 mod ways_out;
 mod ycsb;

@@ -26,10 +26,11 @@ func abilities(hello handshake) map[string]any {
 			"r", "r-locked", "w", "delete", "append", "scan", "insert", "assert-absent", "w-unlocked", "lock",
 			"shared-lock", "lock-if-exists", "attempt", "flush",
 		},
-		"options":   options,
-		"scheduled": true,
-		"reset":     true,
-		"library":   "client-go",
+		"options":         options,
+		"scheduled":       true,
+		"reset":           true,
+		"library":         "client-go",
+		"library-version": libraryVersion(),
 	}
 }
 

@@ -52,10 +52,11 @@ func serveRaw(hello handshake) {
 		"operations": []string{
 			"get", "put", "put-ttl", "cas", "delete", "scan", "batch-get", "batch-put", "batch-delete", "delete-range",
 		},
-		"arguments": []string{"reverse", "key_only"},
-		"scheduled": true,
-		"reset":     true,
-		"library":   "client-go",
+		"arguments":       []string{"reverse", "key_only"},
+		"scheduled":       true,
+		"reset":           true,
+		"library":         "client-go",
+		"library-version": libraryVersion(),
 	})
 	for {
 		asked := receive[operation]()

@@ -1,4 +1,5 @@
-//! Each plan of `docs/plans` shows its bug, on the versions to which the registry attributes it.
+//! Each plan of `docs/plans` shows its bug, on the builds on which the registry expects it.
+//! It passes on those that have upstream's fix, so a build of master must be a recent one.
 
 use super::execution::{kept_on_failure, programs};
 use crate::{embedded_cluster::stock_clients::go_worker, place::Place};
@@ -36,6 +37,7 @@ plans! {
     client_go_commit_abort
     client_go_one_pc_timestamp
     client_go_pipelined_commit
+    client_go_pipelined_rollback
     client_go_raw_batch_get
     client_go_raw_scan
     client_go_repeats_writes
@@ -142,8 +144,7 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
         println!("{}", place.said());
 
         let (bug, verdict) = (bug_of(plan), place.judgement());
-        let builds = verdict.versions.iter().map(|it| (it.component.clone(), it.version.clone()));
-        let is_affected = bug.affected.includes_any(&builds.collect::<Vec<_>>());
+        let is_affected = bug.affected.presence(&verdict.circumstances().builds).is_expected();
         let findings = &verdict.findings;
         let mut names = findings.iter().flat_map(|it| [&it.known, &it.cause]).flatten();
         assert_eq!(names.any(|it| it == bug.name), is_affected, "registered for {}", bug.affected);

@@ -3,7 +3,7 @@
 //! A [`Campaign`] yields labelled tasks, and the executor appends a record of each to the
 //! [`Ledger`]. It owns the jobs, the cluster that each job reuses, the time limit of a run, and
 //! interrupts. It tells each run which known bugs have been seen, so that the run spends no time on
-//! shrinking them again.
+//! shrinking them again. Where known bugs are tolerated, it has them confirmed on the build.
 
 use crate::{
     CampaignError,
@@ -11,16 +11,18 @@ use crate::{
         Attempt, Attempts, RunResult,
         held::{HeldCluster, Reuse},
     },
-    ledger::{Ledger, Policy, Record},
+    known::{Confirmations, Unconfirmed},
+    ledger::{Ledger, Policy, Record, Tolerated},
 };
-use findings::Finding;
+use findings::{Finding, known::Withdrawal};
+use judge::Verdict;
 use parking_lot::Mutex;
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{
     collections::BTreeSet,
     panic::resume_unwind,
-    path::PathBuf,
+    path::{Path, PathBuf},
     sync::atomic::{AtomicBool, Ordering::Relaxed},
     thread::ScopedJoinHandle,
     time::Duration,
@@ -41,6 +43,11 @@ pub(crate) trait Campaign: Send {
     /// Returns true if a job may begin its next task while this one is inspected and reviewed.
     fn overlaps_next(_label: &Self::Label) -> bool {
         false
+    }
+
+    /// Returns the plan of a task that is a command, if the campaign knows it.
+    fn plan_of(_label: &Self::Label) -> Option<&Plan> {
+        None
     }
 
     /// Returns the findings of a run. A campaign may know more bugs than the run did.
@@ -87,6 +94,7 @@ pub(crate) struct Executor<'a> {
     /// True if plans without episodes end at their first violation, even if they do not ask for it.
     pub fail_fast: bool,
     pub policy: Policy,
+    pub confirmations: Confirmations,
 }
 
 impl Work {
@@ -101,7 +109,13 @@ impl Work {
 impl<'a> Executor<'a> {
     /// Returns an executor with one job, under which every failure counts.
     pub fn new(attempts: &'a Attempts) -> Self {
-        Self { attempts, jobs: 1, fail_fast: false, policy: Policy::default() }
+        Self {
+            attempts,
+            jobs: 1,
+            fail_fast: false,
+            policy: Policy::default(),
+            confirmations: Confirmations::default(),
+        }
     }
 
     /// Runs tasks until the campaign has no more, a job fails, or the user interrupts.
@@ -134,9 +148,16 @@ impl<'a> Executor<'a> {
         };
         let fail = |_: &CampaignError| has_failed.store(true, Relaxed);
         let named = Mutex::default();
-        let finish = |mut task: Task<C::Label>, result: RunResult| {
+        let finish = |mut task: Task<C::Label>, mut result: RunResult| {
             name_new_lacks(&result.attempt, &named);
-            let findings = lock().0.findings(&task.label, &result.attempt);
+            let plan = task.work.plan().or_else(|| C::plan_of(&task.label));
+            let unconfirmed = self.confirm(&result.attempt, plan, &task.folder)?;
+            // A user's issue may still excuse what the registry no longer does.
+            let withdraw =
+                |judged: Verdict| judged.without(&unconfirmed.absent, Withdrawal::PlanPasses);
+            result.attempt.judged = result.attempt.judged.map(withdraw);
+            let mut findings = lock().0.findings(&task.label, &result.attempt);
+            unconfirmed.apply(&mut findings);
             let record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
             inspect(&mut task.label, &result, &record)?;
             let (campaign, ledger) = &mut *lock();
@@ -175,6 +196,20 @@ impl<'a> Executor<'a> {
             let first = job(0);
             others.into_iter().map(joined).fold(first, Result::and)
         })
+    }
+
+    fn confirm(
+        &self,
+        attempt: &Attempt,
+        plan: Option<&Plan>,
+        folder: &Path,
+    ) -> Result<Unconfirmed, CampaignError> {
+        match (self.policy.tolerated, &attempt.judged, plan) {
+            (Tolerated::KnownBugs, Ok(judged), Some(plan)) => {
+                self.confirmations.of_run(judged, plan, self.attempts, folder)
+            }
+            _ => Ok(Unconfirmed::default()),
+        }
     }
 
     fn execute<L>(

@@ -1,9 +1,11 @@
 //! The issues that users declare in the settings of a nightly run. They join the registry of known
 //! bugs, and are matched in the same way.
 
+mod confirmation;
 mod failure_names;
 mod reproducers;
 
+pub(crate) use confirmation::{Confirmations, Unconfirmed};
 pub use reproducers::Reproducer;
 
 use checker::{AnomalyKind, FindingKind};

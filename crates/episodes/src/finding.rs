@@ -161,6 +161,9 @@ pub struct Totals {
     /// injected error explains.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub attempts: Vec<Attempts>,
+    /// The library of a client program and its version, each empty if the program gave none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub library: Option<(String, String)>,
 }
 
 /// A violation, and the known bug that explains it.

@@ -13,7 +13,7 @@ use plan::{
 use targets::{preflight::survey::surveyed, servers::has_failpoints};
 
 /// Some episodes show their bug only in one run of three, since it depends on timing.
-const REPEATS: usize = 10;
+pub(crate) const REPEATS: usize = 10;
 /// Without failpoints such a plan runs, but says nothing about its bug if it passes.
 const NEEDS_FAILPOINTS: &str = "its plan needs a build with failpoints";
 

@@ -15,6 +15,7 @@ use crate::{
     warnings::Warnings,
 };
 use checker::Validity;
+use findings::known::Withdrawal;
 use judge::{RunVerdict, Verdict};
 use plan::{Plan, config::Config};
 use run::preflight;
@@ -120,11 +121,11 @@ pub(super) fn run<S: Source>(
         shared["fixed"] = bugs.clone().into();
     }
     let executor = &Executor {
-        attempts,
         jobs: source.jobs().unwrap_or(1),
         // A run on real TiKV is too dear to continue after a violation.
         fail_fast: space.target.capabilities().controls_tikv(),
         policy: Policy { tolerated, fixed: bugs },
+        ..Executor::new(attempts)
     };
     let required = goals::named(space, fixes, probes);
     let mut search = Search {
@@ -175,7 +176,8 @@ impl<S: Source> Campaign for Search<'_, S> {
         mut record: Record,
     ) -> Result<Option<Record>, CampaignError> {
         let label = &candidate.label;
-        attempt.judged = attempt.judged.map(|it| it.with_fixed(&self.executor.policy.fixed));
+        let fixed = &self.executor.policy.fixed;
+        attempt.judged = attempt.judged.map(|judged| judged.without(fixed, Withdrawal::Declared));
         let has_failed = record.outcome == RunOutcome::Invalid;
         if self.executor.attempts.are_interrupted()
             && !has_failed

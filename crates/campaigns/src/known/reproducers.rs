@@ -27,6 +27,7 @@ const PLANS: &[(&str, &str)] = plans![
     "client-go-commit-abort",
     "client-go-one-pc-timestamp",
     "client-go-pipelined-commit",
+    "client-go-pipelined-rollback",
     "client-go-raw-batch-get",
     "client-go-raw-scan",
     "client-go-repeats-writes",
@@ -103,6 +104,11 @@ const PLANS: &[(&str, &str)] = plans![
     "zero-blocks-restart",
 ];
 
+/// The bugs whose plans can pass on a build that has them: three races, and one whose plan shows only
+/// one of its forms.
+const CAN_ESCAPE: [&str; 4] =
+    ["flashback-stays-closed", "ingest-tears-batch", "pool-resize-deadlock", "tikv-client-scans"];
+
 /// Keys rotate while PD moves replicas.
 const KEY_RACE: &str = "--nemesis churn --stores 4 --workload txn-register --keys 30 --rate 20 \
     --time 60 --set security.encryption.data-encryption-method=aes128-ctr \
@@ -113,6 +119,14 @@ const STALE_OLD_VALUE: &str = "--nemesis split,merge --nemesis-interval 500ms --
     --txn-mode pessimistic --txn-options statement-retries,short-waits --change-feed --time 120";
 
 impl Reproducer {
+    /// Returns the text of a bug's plan, if that fails on every build that has the bug.
+    pub(crate) fn decisive_plan(bug: &str) -> Option<&'static str> {
+        match Self::of(bug)? {
+            Self::Plan(text) if !CAN_ESCAPE.contains(&bug) => Some(text),
+            _ => None,
+        }
+    }
+
     /// Returns true if a stored plan shows the registered bug of this name.
     pub(crate) fn is_plan(bug: &str) -> bool {
         matches!(Self::of(bug), Some(Self::Plan(_)))

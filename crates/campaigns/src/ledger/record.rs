@@ -151,7 +151,7 @@ impl Record {
             let outcome = RunOutcome::Crash;
             return Self { outcome, gap: Some(gap), reasons: vec![reason], ..record };
         };
-        known::withdraw(&mut findings, &policy.fixed);
+        known::withdraw(&mut findings, &policy.fixed, known::Withdrawal::Declared);
         record.outcome = policy.outcome(&findings);
         record.is_stuck = findings::verdict(&findings) == RunVerdict::Stuck;
         record.findings = Found::all(&findings, judged, (&attempt.run, plan));

@@ -1,5 +1,6 @@
 //! Follows the known bugs that a folder has seen: their plans run on each new build, and one that is
-//! proved fixed is no longer excused.
+//! proved fixed is no longer excused. The plans of the bugs that upstream has fixed run on builds
+//! that are no releases, because a search may take long to meet their return.
 
 use super::{
     bugs::{Bug, Bugs, OnTarget, TestedBuild},
@@ -12,8 +13,16 @@ use crate::{
     agenda::Test,
     fuzz::Fix,
     known::{LABEL, Reproducer},
-    ledger::{Role, Step},
+    ledger::{Build, Program, Role, Step},
 };
+use findings::known;
+use plan::config::Config;
+
+/// The shortest limit that tests upstream's fixes, and the part of the limit that admits each.
+const FIXES_FROM_MS: u64 = 300_000;
+const LIMIT_MS_PER_FIX: u64 = 60_000;
+/// Upstream has removed this bug's scheduler, so its plan has no verdict there.
+const REMOVED: &str = "pd-resets-split-bucket";
 
 /// Returns the known bugs that fail tonight's job. One that is fixed is still excused on a build
 /// that had it, or on an older one.
@@ -62,7 +71,57 @@ pub fn tests(
             }
         }
     }
+    all.extend(upstream_fixes(header, targets, read));
     all
+}
+
+/// Returns the plans of the bugs whose fixes tonight's builds should have. If the limit is too short
+/// for all, the seed chooses among them.
+fn upstream_fixes(header: &NightHeader, targets: &Targets, read: ReadPlan<'_>) -> Vec<Test> {
+    let settings = &header.settings;
+    if settings.budget.ms < FIXES_FROM_MS {
+        return Vec::new();
+    }
+    let mut all = Vec::new();
+    for (origin, _) in targets.real_builds() {
+        let Ok((space, _)) = swept::space(&settings.targets[origin.number], read) else { continue };
+        let config = Config { target: space.target.clone(), ..Config::default() };
+        let servers = Build::all_of(&config, "");
+        let target = settings.target_name(origin.number);
+        for bug in should_be_fixed(&servers) {
+            let is_declared = header.fixed.iter().any(|declared| declared == bug);
+            if is_declared || !header.shard.has_name(bug.as_bytes()) {
+                continue;
+            }
+            let Ok(Fix { plan: Ok(plan), .. }) = Fix::new(bug, &space, None, header.seed, read)
+            else {
+                continue;
+            };
+            let step = Step::new(Role::Fix { bug: bug.into() }, &target);
+            all.push(Test::of_plan(format!("fixed.{bug}.{target}"), step, plan));
+        }
+    }
+    let first = header.seed.checked_rem(all.len() as u64).unwrap_or_default();
+    all.rotate_left(first as usize);
+    all.truncate((settings.budget.ms / LIMIT_MS_PER_FIX) as usize);
+    all
+}
+
+/// Returns the bugs that a plan can test, and that upstream has fixed in unchecked ones of these programs.
+fn should_be_fixed(programs: &[Build]) -> Vec<&'static str> {
+    let unchecked = |program: &Build| {
+        let component = match program.program {
+            Program::Tikv => "tikv",
+            Program::Pd => "pd",
+            _ => return None,
+        };
+        let build = known::Build::new(component, &program.version, &program.commit);
+        (!build.is_checked()).then_some(build)
+    };
+    let builds: Vec<known::Build> = programs.iter().filter_map(unchecked).collect();
+    let fixed = known::REGISTRY.iter().filter(|bug| bug.affected.presence(&builds).has_fix());
+    let is_testable = |bug: &&str| Reproducer::decisive_plan(bug).is_some() && *bug != REMOVED;
+    fixed.map(|bug| bug.name).filter(is_testable).collect()
 }
 
 /// One run tells whether a build still has the bug. After a pass, the rest of the proof follows.
@@ -77,4 +136,29 @@ fn runs_due(bug: &Bug, target: &OnTarget, build: &TestedBuild) -> u32 {
 
 fn registered(bugs: &Bugs) -> impl Iterator<Item = &Bug> {
     bugs.0.values().filter(|bug| Reproducer::is_plan(&bug.shown.found.identity))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn upstreams_fixes_are_tested_on_the_builds_that_should_have_them() {
+        let release = Build::reported("tikv", "8.5.7", "3f446cfa");
+        let pd = |version| Build::reported("pd", version, "bce57a87");
+        let tikv = |version| Build::reported("tikv", version, "53f21a71");
+        for (programs, expected) in [
+            (vec![release.clone(), Build::reported("pd", "v8.5.7", "6dce4a68")], ""),
+            (vec![release.clone(), pd("v9.0.0-beta.2.pre-483-gbce57a87")], ""),
+            (vec![release, pd("v9.0.0-beta.2.pre-748-gbce57a87")], "pd-leveldb-manifest"),
+            (vec![tikv("8.5.9")], "shared-lock-on-primary"),
+            (
+                vec![tikv("9.0.0-beta.2")],
+                "foreign-rollback repeated-shared-lock shared-lock-on-primary overlapped-rollback \
+                 shared-locks-panic online-duration-truncated",
+            ),
+        ] {
+            assert_eq!(should_be_fixed(&programs).join(" "), expected, "{programs:?}");
+        }
+    }
 }

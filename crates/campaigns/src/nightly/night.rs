@@ -82,6 +82,10 @@ impl Campaign for Night<'_> {
         begun.first_row.step.is_round()
     }
 
+    fn plan_of(begun: &Begun) -> Option<&plan::Plan> {
+        begun.due.test().map(|test| &test.cell.plan)
+    }
+
     fn findings(&self, Begun { due, .. }: &Begun, attempt: &Attempt) -> Vec<Finding> {
         let (Some(test), Ok(judged)) = (due.test(), &attempt.judged) else { return Vec::new() };
         self.steps.known.marked(&test.step, &test.cell.plan, judged)

@@ -7,6 +7,7 @@ use transactions::{Options, TransactionOption};
 
 /// The longest name of a library.
 const NAME_BYTES_MAX: usize = 40;
+const VERSION_BYTES_MAX: usize = 100;
 
 /// The statements and modes without which a run cannot use a program's transactions.
 #[derive(Debug, Clone, Default)]
@@ -35,6 +36,9 @@ pub(super) struct Abilities {
 pub(super) struct CommonAbilities {
     /// The name by which the library's known bugs are recognised.
     pub(super) library: String,
+    /// The version by which those that upstream has fixed are ruled out.
+    #[serde(rename = "library-version")]
+    pub(super) library_version: String,
     pub(super) scheduled: bool,
     pub(super) reset: bool,
 }
@@ -50,9 +54,17 @@ pub(super) struct RawAbilities {
 }
 
 impl CommonAbilities {
-    /// Rejects a library's name that is not a short plain word, since results and pages show it.
+    /// Rejects a library's name or version that is not a short plain word, since results and pages show it.
     pub(super) fn check_library(&self) -> Result<(), String> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
+        let version = &self.library_version;
+        if version.len() > VERSION_BYTES_MAX || !version.bytes().all(|byte| byte.is_ascii_graphic())
+        {
+            return Err(format!(
+                "the client program's `library-version` must be one word of at most \
+                 {VERSION_BYTES_MAX} ASCII characters"
+            ));
+        }
         if self.library.bytes().all(is_plain) && self.library.len() <= NAME_BYTES_MAX {
             return Ok(());
         }

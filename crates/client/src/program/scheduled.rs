@@ -77,6 +77,11 @@ impl ScheduledProgram {
         &self.abilities.common.library
     }
 
+    /// The version of that library; empty if it gave none.
+    pub fn library_version(&self) -> &str {
+        &self.abilities.common.library_version
+    }
+
     /// Returns true if the process can replace its instance of the library by a new one.
     pub fn can_reset(&self) -> bool {
         self.abilities.common.reset

@@ -84,7 +84,8 @@ pub fn serve_tikv_client() -> io::Result<()> {
 
 fn abilities(protocol: u8) -> Json {
     json!({
-        "protocol": protocol, "library": "tikv-client", "scheduled": true, "reset": true,
+        "protocol": protocol, "library": "tikv-client", "library-version": "0.4.0",
+        "scheduled": true, "reset": true,
         "arguments": ["reverse", "key_only"],
         "modes": ["optimistic", "pessimistic"],
         "statements": transactions::STATEMENTS,

@@ -33,6 +33,12 @@ impl Unheard<'_> {
         self.copies.iter().any(|copy| is_lost(copy.fate))
     }
 
+    fn is_pipelined(&self, case: &Case<'_>) -> bool {
+        case.trace.calls().any(|(_, call)| {
+            call.request.method == Method::Flush && call.request.is_about(self.start_ts())
+        })
+    }
+
     fn has_abort(&self) -> bool {
         self.copies.iter().any(|copy| copy.fate == Fate::Fails(StoreError::Abort))
     }
@@ -52,11 +58,26 @@ pub(super) fn forgets_stale_prewrite(case: &Case<'_>) -> Vec<Scope> {
     scopes(case, Library::ClientGo, Method::Prewrite, |prewrite| !prewrite.has_rpc_error())
 }
 
+/// The client has recorded its doubt, so it rolls nothing back.
 pub(super) fn fails_pipelined_commit(case: &Case<'_>) -> Vec<Scope> {
     scopes(case, Library::ClientGo, Method::Commit, |commit| {
-        case.trace.calls().any(|(_, call)| {
-            call.request.method == Method::Flush && call.request.is_about(commit.start_ts())
-        })
+        commit.is_pipelined(case) && commit.has_rpc_error()
+    })
+}
+
+/// An `abort` has erased that doubt.
+pub(super) fn aborts_pipelined_commit(case: &Case<'_>) -> Vec<Scope> {
+    scopes(case, Library::ClientGo, Method::Commit, |commit| {
+        commit.is_pipelined(case) && commit.has_rpc_error() && commit.has_abort()
+    })
+}
+
+/// The client never had a doubt, and has further keys to roll back.
+pub(super) fn rolls_back_pipelined_commit(case: &Case<'_>) -> Vec<Scope> {
+    scopes(case, Library::ClientGo, Method::Commit, |commit| {
+        commit.is_pipelined(case)
+            && !commit.has_rpc_error()
+            && keys_of(case.trace, commit.start_ts()).len() > 1
     })
 }
 

@@ -274,6 +274,19 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
         symptoms: OF_A_FALSE_FAILURE,
         scopes: false_failures::aborts_retried_commit,
     },
+    // Only the cleanup of a pipelined transaction turns a false failure into a torn commit.
+    KnownBug {
+        name: "client-go-commit-abort",
+        cause: cause_of("client-go-commit-abort"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: false_failures::aborts_pipelined_commit,
+    },
+    KnownBug {
+        name: "client-go-pipelined-rollback",
+        cause: cause_of("client-go-pipelined-rollback"),
+        symptoms: OF_A_WRONG_DECISION,
+        scopes: false_failures::rolls_back_pipelined_commit,
+    },
     KnownBug {
         name: "client-go-stale-commit",
         cause: cause_of("client-go-stale-commit"),
@@ -289,7 +302,7 @@ pub const KNOWN_BUGS: &[KnownBug] = &[
     KnownBug {
         name: "client-go-pipelined-commit",
         cause: cause_of("client-go-pipelined-commit"),
-        symptoms: OF_A_WRONG_DECISION,
+        symptoms: OF_A_FALSE_FAILURE,
         scopes: false_failures::fails_pipelined_commit,
     },
     KnownBug {

@@ -18,7 +18,8 @@ fn json(path: &str) -> Value {
     serde_json::from_slice(&text).expect(path)
 }
 
-/// The finding of a bug's published plan on unaltered TiKV.
+/// The finding of a bug's published plan on unaltered TiKV. That of `client-go-pipelined-rollback`
+/// was written from client-go's source instead.
 struct Recording(Value);
 
 impl Recording {
@@ -389,6 +390,22 @@ fn a_bug_of_a_library_is_new_in_another_client() {
             recording.0["trace"]["library"] = other;
             assert_eq!(recording.unexplained(), symptoms(&recording), "{}", bug.name);
         }
+    }
+}
+
+#[test]
+fn a_pipelined_commit_is_torn_only_if_its_client_has_no_doubt() {
+    for (retry, expected) in [
+        (json!({"refused": "not-leader"}), None),
+        (json!({"fails": "abort"}), Some("client-go-commit-abort".to_owned())),
+    ] {
+        let mut recording = Recording::of("client-go-pipelined-rollback");
+        let events = recording.0["trace"]["events"].as_array_mut().expect("events");
+        let mut commits =
+            events.iter_mut().filter(|event| event["call"]["request"]["method"] == "Commit");
+        commits.next().expect("the commit")["call"]["fate"] = "response-lost".into();
+        commits.next().expect("its retry")["call"]["fate"] = retry;
+        assert!(recording.reports().contains(&(TornCommit.name().into(), expected)));
     }
 }
 

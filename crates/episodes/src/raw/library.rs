@@ -18,6 +18,10 @@ const VALUE_BYTES: u32 = 8;
 /// What a client library supports.
 #[derive(Debug, Clone, Default)]
 pub struct Library {
+    /// Its name; empty if its program gave none.
+    pub name: String,
+    /// Its version; empty if its program gave none.
+    pub version: String,
     /// Its calls. `get` and `put` are always among them.
     pub verbs: Vec<Verb>,
     /// The arguments of its scans.

@@ -38,6 +38,7 @@ pub enum Goal {
 
 /// Runs sequences on a cluster.
 pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Totals {
+    let library = bed.library().map(|library| (library.name, library.version));
     let mut findings = Findings::on(Runner::new(bed, observer));
     let result = match goal {
         Goal::Search(seed, formats, time) => match findings.bench.bed.library() {
@@ -50,6 +51,7 @@ pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Total
     let totals = findings.finish().totals;
     Totals {
         elapsed_ms,
+        library,
         stopped_by: result.err().map(|it| it.to_string()).or(totals.stopped_by),
         ..totals
     }

@@ -98,6 +98,8 @@ struct Runner<'a> {
 /// Runs episodes on a testbed.
 pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> Totals {
     let (began_ns, records_all) = (bed.now_ns(), matches!(goal, Goal::Replay(_)));
+    let abilities = bed.abilities();
+    let library = abilities.library.clone().map(|name| (name, abilities.library_version.clone()));
     let (number, totals, unrestored, shortfall) = Default::default();
     let runner =
         Runner { bed, observer, began_ns, number, totals, records_all, unrestored, shortfall };
@@ -110,7 +112,7 @@ pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> T
     let elapsed_ms = findings.bench.elapsed().as_millis() as u64;
     let Runner { totals, unrestored, shortfall, .. } = findings.finish();
     let trouble = unrestored.or(result.err()).or(shortfall.map(Trouble::Abandoned));
-    Totals { elapsed_ms, stopped_by: trouble.map(|it| it.to_string()), ..totals }
+    Totals { elapsed_ms, stopped_by: trouble.map(|it| it.to_string()), library, ..totals }
 }
 
 fn search(findings: &mut Findings<Runner<'_>>, seed: u64, time: Duration) -> Result<(), Trouble> {

@@ -1,8 +1,9 @@
 //! How a known bug is told from other findings.
 
+use super::{Build, Need};
 use crate::{Finding, Kind, Severity, migrate};
 
-/// The symptoms of a bug, of which one must fit, and the conditions, of which all must hold.
+/// The symptoms of a bug, of which one must fit, and the conditions that a user has declared.
 #[derive(Debug, Clone, Copy)]
 pub struct Matcher<'a> {
     /// Symptom: a finding whose check traced it to this bug's cause.
@@ -22,28 +23,32 @@ pub struct Matcher<'a> {
     pub client: Option<&'a str>,
     /// Condition: a fault that began before the finding.
     pub fault: Option<&'a str>,
-    /// Condition: none of these settings of TiKV is false on every store.
-    pub settings: &'a [&'a str],
-    /// Condition: any other, given the bug's name.
-    pub(super) only_if: fn(&str, &Finding, &Circumstances) -> bool,
 }
 
 /// What matchers need to know of a run.
 #[derive(Debug, Clone, Default)]
 pub struct Circumstances {
-    /// The component and the version of each build under test.
-    pub versions: Vec<(String, String)>,
+    /// The servers and the client library under test.
+    pub builds: Vec<Build>,
     /// The client, as `--client` names it.
     pub client: String,
     /// The name of each fault, and when it began.
     pub faults: Vec<(String, u64)>,
-    /// True if so many clients sent gets on batched streams beside async or one-phase commits that
-    /// TiKV merges them.
-    pub merges_gets: bool,
+    /// The needs that its header and its measurements show.
+    pub had: Vec<Need<'static>>,
     /// The settings that known bugs need, and that were false on every store.
     pub switched_off: Vec<String>,
     /// The bug that the run was started to show.
     pub reproducer_of: Option<String>,
+}
+
+impl Circumstances {
+    /// Returns the names of the faults that began before a finding.
+    pub(super) fn faults_before(&self, finding: &Finding) -> impl Iterator<Item = &str> {
+        let at_ns = finding.at_ns.unwrap_or(u64::MAX);
+        let earlier = self.faults.iter().filter(move |(_, begin_ns)| *begin_ns <= at_ns);
+        earlier.map(|(name, _)| &**name)
+    }
 }
 
 impl Matcher<'_> {
@@ -57,22 +62,16 @@ impl Matcher<'_> {
         name: None,
         client: None,
         fault: None,
-        settings: &[],
-        only_if: |_, _, _| true,
     };
 
-    /// Returns true if a finding fits, whatever the run's versions and settings are.
+    /// Returns true if a finding fits, whatever the bug needs and the run's builds are.
     pub(super) fn matches(&self, bug: &str, finding: &Finding, run: &Circumstances) -> bool {
-        let began = |fault: &str| {
-            let is_before = |begin_ns| finding.at_ns.is_none_or(|at_ns| begin_ns <= at_ns);
-            run.faults.iter().any(|(name, begin_ns)| name == fault && is_before(*begin_ns))
-        };
+        let began = |fault: &str| run.faults_before(finding).any(|name| name == fault);
         let had_symptom = |earlier| self.has_symptom(bug, &earlier);
         (self.has_symptom(bug, finding)
             || migrate::as_named_earlier(finding).is_some_and(had_symptom))
             && self.client.is_none_or(|client| client == run.client)
             && self.fault.is_none_or(began)
-            && (self.only_if)(bug, finding, run)
     }
 
     /// Says why a finding that fits is taken for the bug.
@@ -193,7 +192,6 @@ mod tests {
             (Matcher { fault: Some("pause-one"), ..any }, Some(5), true),
             (Matcher { fault: Some("pause-one"), ..any }, Some(4), false),
             (Matcher { fault: Some("kill-one"), ..any }, Some(9), false),
-            (Matcher { only_if: |_, _, _| false, ..any }, None, false),
         ] {
             let finding = Finding::new(Kind::OldValue, "", "").at(at_ns);
             assert_eq!(matcher.matches("bug", &finding, &run), expected, "{matcher:?} {at_ns:?}");

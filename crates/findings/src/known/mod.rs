@@ -1,19 +1,26 @@
 //! Known bugs: the [`REGISTRY`], and how a finding is matched with one.
 //!
+//! A bug excuses a finding that has its symptom, in a run that met its [`Need`]s, on a build on which
+//! its [`Presence`] is expected.
+//!
 //! A match concerns one finding, and never changes the verdict of a run. Only searches and nightly
 //! runs tolerate known bugs, by [`crate::standing`].
 
+mod builds;
 #[cfg(test)]
 mod claims;
 mod matcher;
+mod needs;
 mod registry;
 #[cfg(test)]
 mod track_record;
 mod versions;
 
+pub use builds::Build;
 pub use matcher::{Circumstances, Matcher};
+pub use needs::Need;
 pub use registry::{REGISTRY, cause_of};
-pub use versions::Affected;
+pub use versions::{Affected, Presence};
 
 use crate::{Finding, Severity, excuse::Ground};
 
@@ -36,6 +43,8 @@ pub struct KnownBug<'a> {
     pub workaround: Option<&'a str>,
     /// The flags of a `test` that shows it, which nightly runs repeat.
     pub shown_by: Option<&'a str>,
+    /// What a run must have had for it to occur.
+    pub needs: &'a [Need<'a>],
     /// How it is recognised.
     pub matcher: Matcher<'a>,
 }
@@ -52,8 +61,17 @@ impl<'a> KnownBug<'a> {
             upstream: None,
             workaround: None,
             shown_by: None,
+            needs: &[],
             matcher,
         }
+    }
+
+    /// Returns the settings of TiKV that rule it out if they are false.
+    pub fn settings(&self) -> impl Iterator<Item = &'a str> {
+        self.needs.iter().filter_map(|need| match need {
+            Need::Setting(key) => Some(*key),
+            _ => None,
+        })
     }
 }
 
@@ -62,33 +80,58 @@ pub fn named(name: &str) -> Option<&'static KnownBug<'static>> {
     REGISTRY.iter().find(|bug| bug.name == name)
 }
 
-/// Gives each finding the name of the first bug that excuses it, unless it has one already. If only
-/// the run's versions or settings speak against a bug, the finding's sentence says so.
+/// Gives each finding the name of the first bug that excuses it, unless it has one already. If a
+/// finding only looks like a bug, its sentence says what speaks against that.
 pub fn mark(findings: &mut [Finding], bugs: &[KnownBug<'_>], run: &Circumstances) {
     for finding in findings {
-        for KnownBug { name, affected, matcher, .. } in bugs {
+        for KnownBug { name, affected, needs, matcher, .. } in bugs {
             if finding.known.is_some() || !matcher.matches(name, finding, run) {
                 continue;
             }
-            let is_needed = |setting: &&String| matcher.settings.contains(&setting.as_str());
-            if let Some(setting) = run.switched_off.iter().find(is_needed) {
-                finding.note(&format!("like {name}, which {setting} = false rules out"));
-                finding.cause = None;
-            } else if let Some(reason) = affected.excludes(&run.versions) {
-                finding.note(&format!("like {name}, which {reason}"));
-                finding.cause = Some((*name).to_owned());
-            } else {
-                finding.excuse_as(name, &matcher.evidence(name, finding));
+            match needs.iter().find(|need| !need.is_met(name, finding, run)) {
+                Some(Need::Setting(key)) => {
+                    finding.note(&format!("like {name}, which {key} = false rules out"));
+                    finding.cause = None;
+                }
+                // Other symptoms than a message are too common to be worth a remark.
+                Some(need) if matcher.crash.is_some() && finding.cause.is_none() => {
+                    finding.note(&format!("like {name}, which needs {need}"));
+                }
+                Some(_) => {}
+                None if affected.presence(&run.builds).is_expected() => {
+                    finding.excuse_as(name, &matcher.evidence(name, finding));
+                }
+                None => {
+                    finding.note(&format!("like {name}, which affects {affected}"));
+                    finding.cause = Some((*name).to_owned());
+                }
             }
         }
     }
 }
 
-/// Makes the findings of bugs that are declared fixed count as new. Each keeps its bug as its cause.
-pub fn withdraw(findings: &mut [Finding], fixed: &[String]) {
+/// Returns true if a registered bug is expected on builds against which the registry was not checked.
+pub fn is_unconfirmed(bug: &str, builds: &[Build]) -> bool {
+    named(bug).is_some_and(|bug| bug.affected.presence(builds) == Presence::Unconfirmed)
+}
+
+/// Why a bug excuses nothing, although the registry expects it.
+#[derive(Debug, Clone, Copy)]
+pub enum Withdrawal {
+    /// The user, or the records of nightly runs, say that it is fixed.
+    Declared,
+    /// Its own plan passes on the build.
+    PlanPasses,
+}
+
+/// Makes the findings of these bugs count as new. Each keeps its bug as its cause.
+pub fn withdraw(findings: &mut [Finding], bugs: &[String], why: Withdrawal) {
     for finding in findings {
-        if let Some(bug) = finding.known.take_if(|bug| fixed.contains(bug)) {
-            finding.note(&format!("this is {bug}, which was declared fixed"));
+        if let Some(bug) = finding.known.take_if(|bug| bugs.contains(bug)) {
+            finding.note(&match why {
+                Withdrawal::Declared => format!("this is {bug}, which was declared fixed"),
+                Withdrawal::PlanPasses => format!("like {bug}, whose plan passes on this build"),
+            });
             finding.cause = Some(bug);
             finding.excuses.retain(|it| it.ground != Ground::KnownBug);
         }
@@ -123,8 +166,8 @@ mod tests {
         for (version, expected) in [("8.5.2", Some("old")), ("8.5.3", None)] {
             let mut findings = ["oops", "other"]
                 .map(|signature| Finding::new(Kind::Crash, "", "").distinguished_by(signature));
-            let versions = vec![("tikv".into(), version.into())];
-            mark(&mut findings, &bugs, &Circumstances { versions, ..Circumstances::default() });
+            let builds = vec![Build::new("tikv", version, "")];
+            mark(&mut findings, &bugs, &Circumstances { builds, ..Circumstances::default() });
             assert_eq!(findings.each_ref().map(|it| it.known.as_deref()), [expected, None]);
             // A later list of bugs takes nothing back.
             mark(&mut findings, &[], &Circumstances::default());
@@ -138,7 +181,7 @@ mod tests {
 
     #[test]
     fn a_bug_without_a_fix_stays_known_on_later_versions() {
-        let unfixed = REGISTRY.iter().filter(|it| it.affected.fixed.is_empty());
+        let unfixed = REGISTRY.iter().filter(|it| it.affected.master.is_none());
         for bug in unfixed.filter(|it| it.affected.component == "tikv" && it.matcher.traced) {
             let is_released = bug.affected.since != Some("9.0.0");
             for (version, is_known) in [
@@ -148,8 +191,9 @@ mod tests {
                 ("9.0.1", true),
                 ("12.0.0", true),
             ] {
-                let versions = vec![("tikv".into(), version.into())];
-                let run = Circumstances { versions, merges_gets: true, ..Default::default() };
+                let builds = vec![Build::new("tikv", version, "")];
+                let run =
+                    Circumstances { builds, had: vec![Need::MergedGets], ..Default::default() };
                 let mut findings = [traced(bug.name)];
                 mark(&mut findings, REGISTRY, &run);
                 mark(&mut findings, REGISTRY, &run);
@@ -166,10 +210,10 @@ mod tests {
     fn no_bug_is_expected_if_a_setting_of_its_workaround_is_made() {
         for bug in REGISTRY {
             let advised = bug.workaround.and_then(|it| it.strip_prefix("Set ")?.split(' ').next());
-            assert!(advised.is_none_or(|it| bug.matcher.settings.contains(&it)), "{}", bug.name);
-            for setting in bug.matcher.settings {
-                let usual = Circumstances { merges_gets: true, ..Default::default() };
-                let run = Circumstances { switched_off: vec![(*setting).into()], ..usual.clone() };
+            assert!(advised.is_none_or(|it| bug.settings().any(|key| key == it)), "{}", bug.name);
+            for setting in bug.settings() {
+                let usual = Circumstances { had: vec![Need::MergedGets], ..Default::default() };
+                let run = Circumstances { switched_off: vec![setting.into()], ..usual.clone() };
                 let mut findings = [traced(bug.name)];
                 mark(&mut findings, REGISTRY, &run);
                 // A nightly run matches again, without the history's header.
@@ -186,7 +230,7 @@ mod tests {
             ..Finding::new(Kind::Crash, "", "oops")
         };
         let mut findings = [of("a"), of("b")];
-        withdraw(&mut findings, &["a".into()]);
+        withdraw(&mut findings, &["a".into()], Withdrawal::Declared);
         assert!(findings[0].is_new_failure());
         assert_eq!(findings[0].cause.as_deref(), Some("a"));
         assert_eq!(findings[0].sentence, "oops (this is a, which was declared fixed)");
@@ -202,7 +246,7 @@ mod tests {
         };
         let found = |kind, name| Finding::new(kind, name, "");
         let ordinary = Circumstances { client: "tikv-client-stock".into(), ..Default::default() };
-        let merging = Circumstances { merges_gets: true, ..ordinary.clone() };
+        let merging = Circumstances { had: vec![Need::MergedGets], ..ordinary.clone() };
         let own = |bug: &str| Circumstances { reproducer_of: Some(bug.into()), ..ordinary.clone() };
         let (missed, stale) = (traced("merged-gets"), found(Kind::OldValue, ""));
         for (finding, run, expected) in [
@@ -231,6 +275,7 @@ mod tests {
             assert_eq!(cause_of(bug.name), bug.cause);
             assert!((10..=91).contains(&bug.meaning.len()), "{}", bug.name);
             assert!(bug.workaround.is_none_or(|it| it.len() <= 79), "{}", bug.name);
+            assert!(bug.affected.fixed.is_empty() || bug.affected.master.is_some(), "{}", bug.name);
             let firsts = bug.affected.first_versions();
             let others = bug.affected.except.as_flattened().iter();
             for version in bug.affected.fixed.iter().chain(&firsts).chain(others) {

@@ -6,7 +6,14 @@
 //! recognised in `episodes::known`, `episodes::raw`, `episodes::admin`, `change_feed::known` and
 //! `judge::excuses::known`.
 
-use super::{Affected, KnownBug, Matcher};
+use super::{
+    Affected, KnownBug, Matcher,
+    Need::{
+        self, ChangeFeed, InOwnRun, LeaderTransfer, MergedGets, PowerFailure, ReplicaReads,
+        Setting, StockScan, Traced,
+    },
+    versions::Merge,
+};
 use crate::{
     Kind,
     Severity::{Crash, Leak, Stall, WrongData},
@@ -14,19 +21,27 @@ use crate::{
 
 const NOTHING: Matcher<'_> = Matcher::NOTHING;
 const TRACED: Matcher<'_> = Matcher { traced: true, ..NOTHING };
-/// Its symptoms are those of many bugs, so it explains only the run that is made to show it.
-const IN_OWN_RUN: Matcher<'_> =
-    Matcher { only_if: |bug, _, run| run.reproducer_of.as_deref() == Some(bug), ..NOTHING };
 const BLANK: KnownBug<'_> = KnownBug::declared("", NOTHING);
 
 /// In-memory locks need both settings.
-const OF_MEMORY_LOCKS: Matcher<'_> =
-    Matcher { settings: &["pessimistic-txn.in-memory", "pessimistic-txn.pipelined"], ..TRACED };
+const IN_MEMORY: Need<'_> = Setting("pessimistic-txn.in-memory");
+const PIPELINED_LOCKS: Need<'_> = Setting("pessimistic-txn.pipelined");
 
-/// A fix that only master has. Older builds of master have the same version, and report it as new.
-const ON_MASTER: &[&str] = &["9.0.0-beta.2"];
+// The commits that fix several bugs.
+const SHARED_LOCK_REWORK: Merge<'_> =
+    merged("https://github.com/tikv/tikv/pull/20423", "2026-12-10");
+/// The branch tidb-8.5 got it on the same day.
+const UNDETERMINED_KEPT: Merge<'_> =
+    merged("https://github.com/tikv/client-go/pull/2063", "2026-09-23");
+const UNDETERMINED_REPORTED: Merge<'_> =
+    merged("https://github.com/tikv/client-rust/pull/555", "2026-08-26");
+const RESOLVER_REWORK: Merge<'_> =
+    merged("https://github.com/tikv/client-rust/pull/561", "2026-10-17");
+
 const TIKV: Affected<'_> = all_of("tikv");
 const PD: Affected<'_> = all_of("pd");
+const CLIENT_GO: Affected<'_> = all_of("client-go");
+const TIKV_CLIENT: Affected<'_> = all_of("tikv-client");
 
 const fn all_of(component: &str) -> Affected<'_> {
     Affected { component, ..Affected::ALL }
@@ -34,6 +49,14 @@ const fn all_of(component: &str) -> Affected<'_> {
 
 const fn tikv_from(version: &str) -> Affected<'_> {
     Affected { since: Some(version), ..TIKV }
+}
+
+const fn merged<'a>(pull: &'a str, date: &'a str) -> Merge<'a> {
+    Merge { pull, date, commits_since_tag: None }
+}
+
+const fn merged_in_pd<'a>(pull: &'a str, date: &'a str, commits: u32) -> Merge<'a> {
+    Merge { pull, date, commits_since_tag: Some(commits) }
 }
 
 /// Every bug that this tester has found.
@@ -47,6 +70,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: tikv_from("5.0.0"),
         upstream: Some("https://github.com/pingcap/tidb/issues/33641"),
         workaround: Some("Turn off async commit for pessimistic transactions"),
+        needs: &[Traced("async commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -58,6 +82,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/11187"),
+        needs: &[Traced("a late prewrite of a committed key")],
         matcher: TRACED,
         ..BLANK
     },
@@ -69,6 +94,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: tikv_from("8.0.0"),
         workaround: Some("Do not call LockKeys in a pipelined transaction"),
+        needs: &[Traced("`LockKeys` in a pipelined transaction")],
         matcher: TRACED,
         ..BLANK
     },
@@ -78,9 +104,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "client-go uses async commit although a key is only checked for absence, so \
                 the locks commit a transaction whose check failed",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
         upstream: Some("https://github.com/pingcap/tidb/issues/69832"),
         workaround: Some("Turn off async commit for optimistic transactions"),
+        needs: &[Traced("an optimistic transaction with async commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -90,7 +117,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The resolved-ts observer forgets a key's lock when another transaction \
                 writes a rollback record on that key",
         severity: WrongData,
-        affected: tikv_from("5.1.0"),
+        affected: Affected { master: Some(SHARED_LOCK_REWORK), ..tikv_from("5.1.0") },
+        needs: &[Traced("async commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -100,8 +128,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A request for a shared lock that its transaction already holds does not read \
                 the key, and reports it as absent",
         severity: WrongData,
-        affected: tikv_from("8.5.6"),
+        affected: Affected { master: Some(SHARED_LOCK_REWORK), ..tikv_from("8.5.6") },
         workaround: Some("Avoid shared locks: keep tidb_foreign_key_check_in_shared_lock off"),
+        needs: &[Traced("shared locks")],
         matcher: TRACED,
         ..BLANK
     },
@@ -111,8 +140,14 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "CheckTxnStatus is rejected if another transaction has since taken a shared \
                 lock on the primary key",
         severity: Stall,
-        affected: tikv_from("8.5.6"),
+        affected: Affected {
+            fixed: &["8.5.9"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/20118", "2026-09-26")),
+            ..tikv_from("8.5.6")
+        },
+        upstream: Some("https://github.com/tikv/tikv/issues/20117"),
         workaround: Some("Retry the transaction, or avoid shared locks"),
+        needs: &[Traced("shared locks")],
         matcher: TRACED,
         ..BLANK
     },
@@ -122,9 +157,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The resolved-ts observer ignores a rollback that is folded into a commit \
                 record, and keeps its lock (tikv#16634)",
         severity: Stall,
-        affected: tikv_from("5.1.0"),
+        affected: Affected { master: Some(SHARED_LOCK_REWORK), ..tikv_from("5.1.0") },
         upstream: Some("https://github.com/tikv/tikv/issues/16634"),
         workaround: Some("Split the region, or write the key again with a two-phase commit"),
+        needs: &[Traced("async or one-phase commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -134,8 +170,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "One ResolveLock ends two shared locks of a key, and the resolved-ts observer \
                 asserts that a command writes one record per key",
         severity: Crash,
-        affected: tikv_from("8.5.6"),
+        affected: Affected { master: Some(SHARED_LOCK_REWORK), ..tikv_from("8.5.6") },
         workaround: Some("Avoid shared locks: keep tidb_foreign_key_check_in_shared_lock off"),
+        needs: &[Traced("shared locks")],
         matcher: TRACED,
         ..BLANK
     },
@@ -147,6 +184,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: tikv_from("8.0.0"),
         workaround: Some("Do not call LockKeys in a pipelined transaction"),
+        needs: &[Traced("`LockKeys` in a pipelined transaction")],
         matcher: TRACED,
         ..BLANK
     },
@@ -160,6 +198,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         // stay in the range, because it also protects attached clusters from that crash.
         affected: tikv_from("8.3.0"),
         upstream: Some("https://github.com/tikv/tikv/issues/19048"),
+        needs: &[ChangeFeed],
         matcher: Matcher { crash: Some("left: MiniLock"), ..TRACED },
         ..BLANK
     },
@@ -172,6 +211,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: tikv_from("8.5.0"),
         upstream: Some("https://github.com/tikv/tikv/pull/19025"),
         workaround: Some("Write the key again with a two-phase commit"),
+        needs: &[Traced("a change feed, and async or one-phase commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -182,6 +222,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 the region has a subscriber",
         severity: WrongData,
         affected: tikv_from("6.0.0"),
+        needs: &[Traced("a change feed that subscribes again, and a retried statement")],
         matcher: TRACED,
         ..BLANK
     },
@@ -192,6 +233,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 transaction, but not the lock's long value",
         severity: Leak,
         affected: TIKV,
+        needs: &[Traced("a pessimistic transaction")],
         matcher: TRACED,
         ..BLANK
     },
@@ -202,6 +244,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 value",
         severity: Leak,
         affected: tikv_from("8.0.0"),
+        needs: &[Traced("a pipelined transaction")],
         matcher: TRACED,
         ..BLANK
     },
@@ -212,7 +255,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 on disk",
         severity: Leak,
         affected: tikv_from("7.6.0"),
-        matcher: OF_MEMORY_LOCKS,
+        needs: &[Traced("a pessimistic transaction"), IN_MEMORY, PIPELINED_LOCKS],
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -223,6 +267,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: tikv_from("5.0.0"),
         workaround: Some("Turn off async and one-phase commit"),
+        needs: &[Traced("a backup, and async or one-phase commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -235,6 +280,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/17415"),
         workaround: Some("Stop all writers and resolve their locks before a flashback"),
+        needs: &[Traced("a flashback over a leftover lock")],
         matcher: TRACED,
         ..BLANK
     },
@@ -246,6 +292,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: tikv_from("8.4.0"),
         workaround: Some("Avoid pipelined DML while a log backup runs"),
+        needs: &[Traced("a pipelined transaction and a log backup")],
         matcher: TRACED,
         ..BLANK
     },
@@ -257,6 +304,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Keep tidb_read_consistency strict, or turn off the coprocessor cache"),
+        needs: &[Traced("`tidb_read_consistency = weak`")],
         matcher: TRACED,
         ..BLANK
     },
@@ -268,7 +316,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 RCCheckTS",
         severity: WrongData,
         affected: tikv_from("6.0.0"),
+        upstream: Some("https://github.com/tikv/tikv/issues/20561"),
         workaround: Some("Keep tidb_rc_read_check_ts off"),
+        needs: &[Traced("`tidb_rc_read_check_ts`")],
         matcher: TRACED,
         ..BLANK
     },
@@ -281,6 +331,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: tikv_from("8.5.5"),
         workaround: Some("Do not push index lookups down"),
+        needs: &[Traced("a hint or policy that pushes index lookups down")],
         matcher: TRACED,
         ..BLANK
     },
@@ -292,6 +343,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: TIKV,
         workaround: Some("Stop all writers and resolve their locks before a flashback"),
+        needs: &[Traced("a flashback over a leftover lock")],
         matcher: TRACED,
         ..BLANK
     },
@@ -303,7 +355,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: TIKV,
         workaround: Some("Set pessimistic-txn.in-memory = false before a flashback"),
-        matcher: OF_MEMORY_LOCKS,
+        needs: &[Traced("a flashback over a leftover lock"), IN_MEMORY, PIPELINED_LOCKS],
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -313,6 +366,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: tikv_from("8.5.6"),
         workaround: Some("Do not run tikv-ctl mvcc or scan while shared locks are in use"),
+        needs: &[Traced("shared locks")],
         matcher: TRACED,
         ..BLANK
     },
@@ -323,12 +377,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 locks",
         severity: WrongData,
         affected: tikv_from("5.0.0"),
+        upstream: Some("https://github.com/tikv/tikv/issues/20610"),
         workaround: Some("Set server.enable-request-batch = false"),
-        matcher: Matcher {
-            settings: &["server.enable-request-batch"],
-            only_if: |_, _, run| run.merges_gets,
-            ..TRACED
-        },
+        needs: &[MergedGets, Setting("server.enable-request-batch")],
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -339,9 +391,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: Affected {
             also_since: &["7.1.7", "7.5.5", "8.1.2", "8.5.0"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/20447", "2026-12-11")),
             ..tikv_from("6.5.12")
         },
         upstream: Some("https://github.com/tikv/tikv/issues/20000"),
+        needs: &[ReplicaReads],
         matcher: Matcher { crash: Some("assertion failed: read.read_index.is_some()"), ..NOTHING },
         ..BLANK
     },
@@ -353,6 +407,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: tikv_from("6.4.0"),
         workaround: Some("Use a release build"),
+        needs: &[LeaderTransfer],
         matcher: Matcher { crash: Some("entries should not have been fetched"), ..NOTHING },
         ..BLANK
     },
@@ -365,6 +420,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         upstream: Some("https://github.com/pingcap/tidb/issues/43583"),
         workaround: Some("Do not mix leader and follower reads of raw keys"),
+        needs: &[Traced("raw replica reads")],
         matcher: TRACED,
         ..BLANK
     },
@@ -375,6 +431,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 five minutes for it to catch up (resembles tikv#15919)",
         severity: Stall,
         affected: TIKV,
+        needs: &[Traced("a restarted store with a stale peer")],
         matcher: TRACED,
         ..BLANK
     },
@@ -383,13 +440,14 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "PD does not start if the power fails shortly after its restart",
         cause: "Its goleveldb does not sync a new manifest",
         severity: Crash,
-        affected: PD,
-        workaround: Some("Remove region-meta and hot-region from PD's data directory"),
-        matcher: Matcher {
-            crash: Some("ErrLevelDBOpen]leveldb: manifest corrupted"),
-            fault: Some("power-failure"),
-            ..NOTHING
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/11598", "2026-11-16", 615)),
+            ..PD
         },
+        upstream: Some("https://github.com/tikv/pd/issues/11596"),
+        workaround: Some("Remove region-meta and hot-region from PD's data directory"),
+        needs: &[PowerFailure],
+        matcher: Matcher { crash: Some("ErrLevelDBOpen]leveldb: manifest corrupted"), ..NOTHING },
         ..BLANK
     },
     KnownBug {
@@ -400,10 +458,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: all_of("TiKV, if misused"),
         workaround: Some("Use atomic mode in every client that writes the key"),
         shown_by: Some("--workload register --nemesis none --atomic mixed --time 40"),
-        matcher: Matcher {
-            kinds: &[Kind::LostUpdate, Kind::OldValue, Kind::NoOrder],
-            ..IN_OWN_RUN
-        },
+        needs: &[InOwnRun("clients in both modes")],
+        matcher: Matcher { kinds: &[Kind::LostUpdate, Kind::OldValue, Kind::NoOrder], ..NOTHING },
         ..BLANK
     },
     KnownBug {
@@ -413,6 +469,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: all_of("TiKV, if misused"),
         workaround: Some("Give all stores the same lease and election settings"),
+        needs: &[Traced("stores with different timers")],
         ..BLANK
     },
     KnownBug {
@@ -420,17 +477,15 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A retried raw write can apply twice, and a CAS that succeeded can report failure",
         cause: "It retries writes of unknown outcome",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
         workaround: Some("Turn off the client's retries of raw writes"),
         shown_by: Some(
             "--workload register --nemesis pause-leader --client tikv-client-stock --time 60 \
              --operations get=8,put=5,cas=4",
         ),
+        needs: &[InOwnRun("a lost or late response")],
         matcher: Matcher {
             kinds: &[Kind::OldValue, Kind::LostUpdate, Kind::FailedWriteObserved, Kind::NoOrder],
-            only_if: |bug, finding, run| {
-                finding.kind == Kind::Episode || run.reproducer_of.as_deref() == Some(bug)
-            },
             ..TRACED
         },
         ..BLANK
@@ -441,19 +496,14 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A scan stops after the first region, or wraps around from the last to the \
                 first until it reaches its limit",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
+        upstream: Some("https://github.com/tikv/client-rust/pull/579"),
         shown_by: Some(
             "--workload register --nemesis none --client tikv-client-stock --regions 3 --time 20 \
              --operations get=4,put=4,scan=1",
         ),
-        matcher: Matcher {
-            kinds: &[Kind::MissingKey],
-            only_if: |_, finding, run| {
-                finding.kind == Kind::Episode
-                    || run.client == "tikv-client-stock" && run.reproducer_of.is_some()
-            },
-            ..TRACED
-        },
+        needs: &[StockScan],
+        matcher: Matcher { kinds: &[Kind::MissingKey], ..TRACED },
         ..BLANK
     },
     KnownBug {
@@ -462,7 +512,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "If the region is not cached, PD's error ends the list of requests instead of \
                 being returned (`raw/requests.rs`)",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
+        needs: &[Traced("a failed lookup of a region")],
         matcher: TRACED,
         ..BLANK
     },
@@ -472,7 +523,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It skips the prewrite or commit of a key whose region cannot be found \
                 (`transaction/requests.rs`)",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
+        needs: &[Traced("a failed lookup of a region")],
         matcher: TRACED,
         ..BLANK
     },
@@ -482,9 +534,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The crate looks for `TxnNotFound` in the wrong kind of error \
                 (`transaction/lock.rs`), and does not retry a failed rollback",
         severity: Stall,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(RESOLVER_REWORK), ..TIKV_CLIENT },
         upstream: Some("https://github.com/tikv/client-rust/issues/543"),
         workaround: Some("Resolve the locks with another client"),
+        needs: &[Traced("a transaction across regions")],
         matcher: TRACED,
         ..BLANK
     },
@@ -493,9 +546,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A pessimistic lock of a dead transaction keeps blocking writes of its key",
         cause: "The crate resolves it with ResolveLock, which misses the locks in a leader's memory",
         severity: Stall,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(RESOLVER_REWORK), ..TIKV_CLIENT },
         workaround: Some("Set pessimistic-txn.in-memory to false"),
-        matcher: OF_MEMORY_LOCKS,
+        needs: &[Traced("a dead pessimistic transaction"), IN_MEMORY, PIPELINED_LOCKS],
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -503,9 +557,10 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "Locks of an abandoned async commit stay until garbage collection",
         cause: "Reads and writes never resolve them (`transaction/lock.rs`)",
         severity: Stall,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(RESOLVER_REWORK), ..TIKV_CLIENT },
         upstream: Some("https://github.com/tikv/client-rust/issues/528"),
         workaround: Some("Resolve the locks with another client, or turn off async commit"),
+        needs: &[Traced("an abandoned async commit")],
         matcher: TRACED,
         ..BLANK
     },
@@ -514,8 +569,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "The client's garbage collection can commit part of an async-commit transaction",
         cause: "It does not count missing locks (`transaction/requests.rs`)",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(RESOLVER_REWORK), ..TIKV_CLIENT },
         workaround: Some("Turn off async commit"),
+        needs: &[Traced("`use_async_commit`")],
         matcher: TRACED,
         ..BLANK
     },
@@ -527,6 +583,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Wait five seconds after an import before writing its keys"),
+        needs: &[Traced("API V2")],
         matcher: TRACED,
         ..BLANK
     },
@@ -537,6 +594,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Do not read a range while it is being deleted"),
+        needs: &[Traced("API V2")],
         matcher: TRACED,
         ..BLANK
     },
@@ -548,6 +606,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Do not read a range while it is being deleted"),
+        needs: &[Traced("changed compaction settings, at least in a small store")],
         matcher: TRACED,
         ..BLANK
     },
@@ -558,6 +617,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 even if its successor is newer than a running read's snapshot",
         severity: WrongData,
         affected: TIKV,
+        needs: &[Traced("API V2, and a read that outlasts a compaction")],
         matcher: TRACED,
         ..BLANK
     },
@@ -568,6 +628,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Use a get to find out whether a key exists"),
+        needs: &[Traced("API V2")],
         matcher: TRACED,
         ..BLANK
     },
@@ -579,6 +640,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/14413"),
         workaround: Some("Send the call only to stores with storage.enable-ttl"),
+        needs: &[Traced("one raw request")],
         matcher: TRACED,
         ..BLANK
     },
@@ -590,7 +652,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: TIKV,
         workaround: Some("Set resolved-ts.enable = false, or use only the default column family"),
-        matcher: Matcher { settings: &["resolved-ts.enable"], ..TRACED },
+        needs: &[Traced("a raw write that names a column family"), Setting("resolved-ts.enable")],
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -601,6 +664,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: all_of("TiKV, if misused"),
         workaround: Some("Migrate raw data to API V2 with a backup, never by changing the setting"),
+        needs: &[Traced("a switch to API V2")],
         matcher: TRACED,
         ..BLANK
     },
@@ -612,6 +676,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: TIKV,
         workaround: Some("Migrate raw data to API V2 with a backup, never by changing the setting"),
+        needs: &[Traced("a switch to API V2")],
         matcher: TRACED,
         ..BLANK
     },
@@ -624,9 +689,11 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: Affected {
             also_since: &["8.5.3"],
             fixed: &["7.5.8", "8.5.8"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/19906", "2026-07-30")),
             ..tikv_from("7.5.7")
         },
         upstream: Some("https://github.com/tikv/tikv/issues/19891"),
+        needs: &[Traced("an import concurrent with a batch")],
         matcher: TRACED,
         ..BLANK
     },
@@ -638,6 +705,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: PD,
         workaround: Some("Change the replication settings only while placement rules are on"),
+        needs: &[Traced("switching placement rules on")],
         matcher: TRACED,
         ..BLANK
     },
@@ -654,6 +722,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         workaround: Some(
             "Change the rules before relabelling or removing the last store that they match",
         ),
+        needs: &[Traced("a rule whose label no store has any more")],
         matcher: TRACED,
         ..BLANK
     },
@@ -662,9 +731,13 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "Setting raft-write-wait-duration to 40us online sets it to zero until the next restart",
         cause: "An online change carries its duration in whole milliseconds",
         severity: WrongData,
-        affected: Affected { fixed: ON_MASTER, ..TIKV },
+        affected: Affected {
+            master: Some(merged("https://github.com/tikv/tikv/pull/19983", "2026-08-14")),
+            ..TIKV
+        },
         upstream: Some("https://github.com/tikv/tikv/pull/19983"),
         workaround: Some("Change durations below a millisecond in the file, and restart"),
+        needs: &[Traced("an online change of a short duration")],
         matcher: TRACED,
         ..BLANK
     },
@@ -676,6 +749,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: TIKV,
         workaround: Some("Change it only on stores with storage.enable-ttl"),
+        needs: &[Traced("an online change of that interval")],
         matcher: TRACED,
         ..BLANK
     },
@@ -687,6 +761,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: TIKV,
         workaround: Some("Add blob-run-mode = \"read-only\" to that section of the file"),
+        needs: &[Traced("an online change of that section")],
         matcher: TRACED,
         ..BLANK
     },
@@ -697,6 +772,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Crash,
         affected: TIKV,
         workaround: Some("Start the store with MALLOC_CONF=prof:true, as tiup does"),
+        needs: &[Traced("an online change of that rate")],
         matcher: TRACED,
         ..BLANK
     },
@@ -707,6 +783,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 that it is on",
         severity: Crash,
         affected: TIKV,
+        needs: &[Traced("an online change of those thresholds")],
         matcher: TRACED,
         ..BLANK
     },
@@ -717,6 +794,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 zero",
         severity: Crash,
         affected: TIKV,
+        needs: &[Traced("an online change to zero")],
         matcher: TRACED,
         ..BLANK
     },
@@ -726,6 +804,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The interval reaches a ticker unchecked",
         severity: Crash,
         affected: PD,
+        upstream: Some("https://github.com/tikv/pd/pull/12185"),
+        needs: &[Traced("an online change to zero")],
         matcher: TRACED,
         ..BLANK
     },
@@ -737,6 +817,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: TIKV,
         workaround: Some("Wait a few seconds after raising store-pool-size or store-io-pool-size"),
+        needs: &[Traced("two online changes in quick succession")],
         matcher: TRACED,
         ..BLANK
     },
@@ -747,6 +828,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         workaround: Some("Keep data-key-rotation-period long"),
+        needs: &[Traced("encryption at rest")],
         matcher: TRACED,
         ..BLANK
     },
@@ -757,6 +839,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
                 it was removed",
         severity: Stall,
         affected: Affected { also_since: &["7.5.3", "8.1.1"], ..tikv_from("6.5.11") },
+        needs: &[Traced("a damaged snapshot or an I/O error")],
         matcher: TRACED,
         ..BLANK
     },
@@ -766,7 +849,12 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The asynchronous destruction of an uninitialized peer deletes the record of the \
                 peer that has replaced it",
         severity: Crash,
-        affected: tikv_from("9.0.0"),
+        affected: Affected {
+            master: Some(merged("https://github.com/tikv/tikv/pull/20379", "2026-11-10")),
+            ..tikv_from("9.0.0")
+        },
+        upstream: Some("https://github.com/tikv/tikv/issues/20378"),
+        needs: &[Traced("a split that derives the left region")],
         matcher: TRACED,
         ..BLANK
     },
@@ -778,6 +866,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: PD,
         workaround: Some("End a store's eviction before removing its tombstone"),
+        needs: &[Traced("an eviction of a store whose tombstone was removed")],
         matcher: TRACED,
         ..BLANK
     },
@@ -786,8 +875,12 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A change of a store's state or labels can be lost at PD's next change of leader",
         cause: "A concurrent heartbeat writes the store's earlier record back to etcd",
         severity: WrongData,
-        affected: PD,
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/11263", "2026-11-03", 590)),
+            ..PD
+        },
         upstream: Some("https://github.com/tikv/pd/pull/11097"),
+        needs: &[Traced("a change that races with a store's heartbeat")],
         matcher: TRACED,
         ..BLANK
     },
@@ -796,8 +889,12 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "The settings of the split-bucket scheduler are lost at PD's second change of leader",
         cause: "A leader that loads the scheduler overwrites its stored settings with null",
         severity: WrongData,
-        affected: Affected { fixed: ON_MASTER, ..PD },
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/9621", "2025-08-07", 58)),
+            ..PD
+        },
         workaround: Some("Check its settings after each change of leader"),
+        needs: &[Traced("the split-bucket scheduler")],
         matcher: TRACED,
         ..BLANK
     },
@@ -808,6 +905,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: Affected { since: Some("9.0.0"), ..PD },
         workaround: Some("Read these settings from the resource manager's own page"),
+        needs: &[Traced("a change of such a setting")],
         matcher: TRACED,
         ..BLANK
     },
@@ -817,9 +915,14 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A woken fair waiter that meets a new lock waits for its timeout's error, while it \
                 holds the queue that the timeout needs",
         severity: Stall,
-        affected: tikv_from("7.0.0"),
+        affected: Affected {
+            fixed: &["8.5.9"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/20102", "2026-09-23")),
+            ..tikv_from("7.0.0")
+        },
         upstream: Some("https://github.com/tikv/tikv/issues/20074"),
         workaround: Some("Turn off fair locking: set tidb_pessimistic_txn_fair_locking to OFF"),
+        needs: &[Traced("fair locking, and waits that expire on a hot key")],
         matcher: TRACED,
         ..BLANK
     },
@@ -830,6 +933,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: tikv_from("5.1.0"),
         workaround: Some("Resolve the locks of a range before deleting it, as TiDB's GC does"),
+        needs: &[Traced("client-go's `DeleteRange` over a lock")],
         matcher: TRACED,
         ..BLANK
     },
@@ -839,7 +943,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A range delete clears the lock column family, but not the leader's locks in memory",
         severity: Leak,
         affected: tikv_from("6.0.0"),
-        matcher: OF_MEMORY_LOCKS,
+        needs: &[Traced("a range delete over a pessimistic lock"), IN_MEMORY, PIPELINED_LOCKS],
+        matcher: TRACED,
         ..BLANK
     },
     KnownBug {
@@ -849,6 +954,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: Stall,
         affected: TIKV,
         workaround: Some("Give DeleteRange an end beyond all keys"),
+        needs: &[Traced("client-go's `DeleteRange` without an end")],
         matcher: TRACED,
         ..BLANK
     },
@@ -860,6 +966,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         affected: TIKV,
         upstream: Some("https://github.com/tikv/client-go/issues/1781"),
         workaround: Some("Give IterReverse a bound beyond all keys"),
+        needs: &[Traced("client-go's `IterReverse` without a bound")],
         matcher: TRACED,
         ..BLANK
     },
@@ -868,8 +975,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "An acknowledged async commit is rolled back if a store fails to read one of its locks",
         cause: "A resolver takes an error of CheckSecondaryLocks for a missing lock",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
         workaround: Some("Turn off async commit"),
+        needs: &[Traced("async commit, and an I/O error or a stalled store during its recovery")],
         matcher: TRACED,
         ..BLANK
     },
@@ -878,7 +986,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A committed transaction is reported as failed if the retry of its commit meets an I/O error",
         cause: "Any response to the retry of a commit clears its undetermined state",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: Affected { master: Some(UNDETERMINED_KEPT), ..CLIENT_GO },
+        needs: &[Traced("a lost response, and then an I/O error")],
         matcher: TRACED,
         ..BLANK
     },
@@ -887,8 +996,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A committed transaction is reported as failed after a leader change",
         cause: "It takes StaleCommand and RegionNotFound for proof that a commit had no effect",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
         upstream: Some("https://github.com/pingcap/tidb/issues/21355"),
+        needs: &[Traced("a leader change during a commit, and retries that fail")],
         matcher: TRACED,
         ..BLANK
     },
@@ -898,8 +1008,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It takes StaleCommand and RegionNotFound for proof that a prewrite had no \
                 effect",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
         upstream: Some("https://github.com/pingcap/tidb/issues/21355"),
+        needs: &[Traced("a leader change during a prewrite, and retries that fail")],
         matcher: TRACED,
         ..BLANK
     },
@@ -908,8 +1019,21 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A committed pipelined transaction is reported as failed",
         cause: "The commit of a pipelined transaction never returns ErrResultUndetermined",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: Affected { master: Some(UNDETERMINED_KEPT), ..CLIENT_GO },
         upstream: Some("https://github.com/tikv/client-go/issues/2062"),
+        needs: &[Traced("a pipelined transaction, and a lost response")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "client-go-pipelined-rollback",
+        meaning: "A pipelined transaction commits only its primary key after a leader change",
+        cause: "After a commit that seems to have failed, the cleanup rolls back every region \
+                without asking the primary key",
+        severity: WrongData,
+        affected: CLIENT_GO,
+        workaround: Some("Avoid pipelined DML"),
+        needs: &[Traced("a pipelined transaction, a leader change, and retries that fail")],
         matcher: TRACED,
         ..BLANK
     },
@@ -919,7 +1043,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It forgets the RPC error of a prewrite whose retry is divided between two \
                 regions",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: Affected { master: Some(UNDETERMINED_KEPT), ..CLIENT_GO },
+        needs: &[Traced("a lost response, a split, and then an error")],
         matcher: TRACED,
         ..BLANK
     },
@@ -928,7 +1053,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A raw batch get reports keys as absent if the store fails to read them",
         cause: "It ignores the errors in the pairs of a response",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
+        needs: &[Traced("an I/O error")],
         matcher: TRACED,
         ..BLANK
     },
@@ -937,8 +1063,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A raw scan returns an empty key in place of a region's keys if the store fails to read",
         cause: "It ignores the errors in the pairs of a response",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
         upstream: Some("https://github.com/tikv/client-go/pull/1179"),
+        needs: &[Traced("an I/O error")],
         matcher: TRACED,
         ..BLANK
     },
@@ -947,7 +1074,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A raw CAS that swapped can report that it did not",
         cause: "It retries raw writes of unknown outcome",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
+        needs: &[Traced("a lost response or a leader change")],
         matcher: TRACED,
         ..BLANK
     },
@@ -956,8 +1084,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A committed transaction is reported as failed, and its rollback can then tear it",
         cause: "The crate looks for the wrong kind of gRPC error, so no commit is undetermined",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(UNDETERMINED_REPORTED), ..TIKV_CLIENT },
         upstream: Some("https://github.com/tikv/client-rust/pull/555"),
+        needs: &[Traced("a lost response, and retries that fail")],
         matcher: TRACED,
         ..BLANK
     },
@@ -967,8 +1096,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "The error of a prewrite is never undetermined, even if that decides the \
                 transaction",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(UNDETERMINED_REPORTED), ..TIKV_CLIENT },
         upstream: Some("https://github.com/tikv/client-rust/pull/555"),
+        needs: &[Traced("a lost response, and retries that fail")],
         matcher: TRACED,
         ..BLANK
     },
@@ -977,7 +1107,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A raw scan returns an empty key in place of a region's keys if the store fails to read",
         cause: "A scan ignores the errors in the pairs of a response",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
+        needs: &[Traced("an I/O error")],
         matcher: TRACED,
         ..BLANK
     },
@@ -986,8 +1117,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "The client's garbage collection rolls back an acknowledged async commit of one key",
         cause: "It leaves the primary key's min_commit_ts out of the commit timestamp",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(RESOLVER_REWORK), ..TIKV_CLIENT },
         workaround: Some("Turn off async commit"),
+        needs: &[Traced("`use_async_commit`")],
         matcher: TRACED,
         ..BLANK
     },
@@ -997,8 +1129,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It takes the removal of an expired pessimistic lock for the rollback of its \
                 transaction",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: Affected { master: Some(RESOLVER_REWORK), ..TIKV_CLIENT },
         upstream: Some("https://github.com/tikv/client-rust/pull/561"),
+        needs: &[Traced("a pessimistic transaction whose locks expire")],
         matcher: TRACED,
         ..BLANK
     },
@@ -1008,8 +1141,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It lists a key that is only checked for absence, and never locked, among the \
                 keys of an async commit",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
         workaround: Some("Turn off async commit"),
+        needs: &[Traced("`use_async_commit`, and a key that is inserted and deleted")],
         matcher: TRACED,
         ..BLANK
     },
@@ -1018,8 +1152,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         meaning: "A transaction's scan misses its own insert, or panics if that key exists",
         cause: "A scan merges only puts and deletes from the transaction's buffer",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
         workaround: Some("Use put instead of insert"),
+        needs: &[Traced("an insert before a scan")],
         matcher: TRACED,
         ..BLANK
     },
@@ -1029,8 +1164,9 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "A locking read returns the stored value without looking into the transaction's \
                 buffer",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
         workaround: Some("Use get for a key that the transaction has written"),
+        needs: &[Traced("a locking read of an own write")],
         matcher: TRACED,
         ..BLANK
     },
@@ -1040,7 +1176,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It falls back to two phases, although the first copy of its prewrite may have \
                 committed",
         severity: WrongData,
-        affected: all_of("client-go"),
+        affected: CLIENT_GO,
+        needs: &[Traced("one-phase commit, a lost response and a split")],
         matcher: TRACED,
         ..BLANK
     },
@@ -1050,7 +1187,8 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         cause: "It falls back to two phases, although the first copy of its prewrite may have \
                 committed",
         severity: WrongData,
-        affected: all_of("tikv-client 0.4.0"),
+        affected: TIKV_CLIENT,
+        needs: &[Traced("one-phase commit, a lost response and a split")],
         matcher: TRACED,
         ..BLANK
     },

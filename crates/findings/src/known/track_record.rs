@@ -2,7 +2,7 @@
 //! rewrites the tables and the counts.
 
 use super::{
-    KnownBug, REGISTRY,
+    KnownBug, Need, REGISTRY,
     claims::{Class, claim_of},
 };
 use std::path::{Path, PathBuf};
@@ -53,23 +53,33 @@ fn with_headline(page: &str, rest: &str) -> String {
     with_block(page, "lists **", &format!("{count}{rest}"))
 }
 
+fn fixed_count() -> String {
+    let fixed = counted_in("tikv").filter(|bug| bug.affected.master.is_some()).count();
+    format!(" Upstream's master has fixed {fixed} of them.")
+}
+
 /// The counts that only the track record gives.
 fn further_counts() -> String {
     let [tikv, pd, go, rust] =
-        ["tikv", "pd", "client-go", "tikv-client 0.4.0"].map(|name| counted_in(name).count());
+        ["tikv", "pd", "client-go", "tikv-client"].map(|name| counted_in(name).count());
     let counted = REGISTRY.iter().filter(|bug| is_counted(bug)).count();
     assert_eq!(tikv + pd + go + rust, counted, "a component is not counted");
-    let new = counted_in("tikv").filter(|bug| bug.upstream.is_none()).count();
+    let is_new = |bug: &&KnownBug<'_>| bug.upstream.is_none() && bug.affected.master.is_none();
+    let new = counted_in("tikv").filter(is_new).count();
     format!(
-        " Of these, {new} have no upstream report that we could find.\nIt also lists {pd} in PD, \
-         {go} in client-go and {rust} in the Rust client."
+        "{} For {new}, we could find neither a fix nor a report.\nIt also lists {pd} in PD, {go} \
+         in client-go and {rust} in the Rust client.",
+        fixed_count()
     )
 }
 
 fn row(bug: &KnownBug<'_>) -> String {
     let KnownBug { name, meaning, cause, affected, .. } = bug;
     let (class, first) = claim_of(name);
-    let (Class::Defaults(remark) | Class::Special(remark) | Class::NotCounted(remark)) = class;
+    let mut remarks = bug.needs.iter().map(Need::to_string).collect::<Vec<_>>().join("; ");
+    if let Class::NotCounted(reason) = class {
+        remarks = format!("{remarks} | {reason}");
+    }
     let report = report_of(name);
     let (name, effect) = if docs().join(&report).is_file() {
         (format!("[{name}]({report})"), (*meaning).to_owned())
@@ -80,19 +90,23 @@ fn row(bug: &KnownBug<'_>) -> String {
         let parts: Vec<&str> = address.rsplit('/').collect();
         format!("[{}#{}]({address})", parts[2], parts[0])
     };
-    let upstream = bug.upstream.map_or_else(|| "–".to_owned(), link);
+    let fix = affected.master.map(|merge| merge.pull);
+    let report = bug.upstream.filter(|address| Some(*address) != fix).map(link);
+    let links: Vec<String> =
+        report.into_iter().chain(fix.map(|pull| format!("fix: {}", link(pull)))).collect();
+    let upstream = if links.is_empty() { "–".to_owned() } else { links.join(", ") };
     let workaround = bug.workaround.unwrap_or("–");
     format!(
-        "\n| {name} | {effect} | {remark} | {affected} | {workaround} | {upstream} | {first:?} |"
+        "\n| {name} | {effect} | {remarks} | {affected} | {workaround} | {upstream} | {first:?} |"
     )
 }
 
-/// The heading of each table, and the title of its third column.
+/// The heading of each table, and the titles of its columns after the second.
 const TABLES: [(&str, &str); 4] = [
     ("TiKV with default settings", "Needs"),
     ("TiKV with a special setting", "Needs"),
     ("PD and clients", "Needs"),
-    ("Not counted", "Reason"),
+    ("Not counted", "Needs | Reason"),
 ];
 
 fn table_of(bug: &KnownBug<'_>) -> (&'static str, &'static str) {
@@ -100,8 +114,8 @@ fn table_of(bug: &KnownBug<'_>) -> (&'static str, &'static str) {
     match claim_of(bug.name).0 {
         Class::NotCounted(_) => not_counted,
         _ if bug.affected.component != "tikv" => others,
-        Class::Defaults(_) => defaults,
-        Class::Special(_) => special,
+        Class::Defaults => defaults,
+        Class::Special => special,
     }
 }
 
@@ -113,9 +127,10 @@ fn the_track_record_lists_the_registry() {
     for table @ (heading, column) in TABLES {
         let rows: String =
             bugs.iter().filter(|it| table_of(it) == table).map(|it| row(it)).collect();
+        let rule = "---|".repeat(column.matches('|').count());
         let block = format!(
             "| Name | Effect | {column} | Affects | Workaround | Upstream | First |\n\
-             |---|---|---|---|---|---|---|{rows}"
+             |---|---|---|---|---|---|---|{rule}{rows}"
         );
         page = with_block(&page, &format!("### {heading}\n\n"), &block);
     }
@@ -124,7 +139,7 @@ fn the_track_record_lists_the_registry() {
 
 #[test]
 fn the_readme_counts_the_registry() {
-    assert_page("../README.md", &with_headline(&read("../README.md"), ""));
+    assert_page("../README.md", &with_headline(&read("../README.md"), &fixed_count()));
 }
 
 #[test]
@@ -138,14 +153,16 @@ fn every_report_agrees_with_the_track_record() {
         let report = read(&report_of(name));
         let versions = report.split("## ").find(|it| it.starts_with("Versions")).expect(name);
         assert!(bug.upstream.is_none_or(|address| report.contains(address)), "{name}");
-        if let Class::Defaults(needs) | Class::Special(needs) = claim_of(name).0 {
-            assert!(versions.contains(&format!("It needs {needs}.")), "{name}");
+        assert!(bug.affected.master.is_none_or(|merge| report.contains(merge.pull)), "{name}");
+        if is_counted(bug) {
+            assert!(versions.contains(&format!("It needs {}.", bug.needs[0])), "{name}");
         }
         if bug.matcher.traced {
             let mut sentences = versions.lines().flat_map(|line| line.split(". "));
             let was_run = sentences.any(|it| it.contains("TiKV 8.5.7") && !it.contains("not run"));
             let is_unreleased = bug.affected.since == Some("9.0.0");
-            assert_eq!(was_run, name != "feed-lock-panic" && !is_unreleased, "{name}");
+            let is_only_read = ["feed-lock-panic", "client-go-pipelined-rollback"].contains(&name);
+            assert_eq!(was_run, !is_only_read && !is_unreleased, "{name}");
             assert!(versions.contains("from source"), "{name}");
             let races = [
                 "merged-gets",

@@ -14,7 +14,7 @@ use crate::{
 use checker::{AnomalyKind, Options, Validity};
 use findings::{
     Finding, Kind,
-    known::{self, REGISTRY},
+    known::{self, Need, REGISTRY},
     signature,
 };
 use histories::{Event, Header};
@@ -35,7 +35,9 @@ pub(crate) struct Operations<'a> {
 /// Marks the findings that a registered bug excuses.
 pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, verdict: &mut Verdict) {
     let mut run = circumstances(stage.header, verdict);
-    run.merges_gets |= operations.is_growing && may_merge_gets(stage.header, verdict);
+    if operations.is_growing && may_merge_gets(stage.header, verdict) {
+        run.had.push(Need::MergedGets);
+    }
     trace_crashes(&mut verdict.findings);
     for index in 0..verdict.findings.len() {
         let finding = &verdict.findings[index];
@@ -49,7 +51,7 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, verdict: &mut
     }
     trace_replayed(verdict);
     crate::excuses::known::busy_store::trace(verdict);
-    if run.merges_gets {
+    if run.had.contains(&Need::MergedGets) {
         operations.trace_merged_gets(&mut verdict.findings);
     }
     // This bug is known only in its reproducer, so it never keeps a run going.

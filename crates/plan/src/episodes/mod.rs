@@ -27,6 +27,8 @@ pub struct Abilities {
     pub has_client_program: bool,
     /// The name of that program's library, which is empty if it gave none.
     pub library: Option<String>,
+    /// The version of that library, which is empty if the program gave none.
+    pub library_version: String,
     /// Whether the clients cannot read at the maximum timestamp.
     pub lacks_latest_reads: bool,
     /// Whether their pessimistic transactions lock every key that they write.

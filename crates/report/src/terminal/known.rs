@@ -4,9 +4,15 @@ use crate::terminal::frame::{EndingRow, Form, lines};
 use findings::{known, known_names};
 use judge::Verdict;
 
+const UNCONFIRMED: &str = "Not confirmed on this build: if that has a fix, this is a new bug";
+
 /// Returns the rows of the known bugs of a run.
 pub(crate) fn rows(judged: &Verdict) -> Vec<EndingRow> {
-    let of = |name| std::iter::once(EndingRow::prose("known", name)).chain(advice(name));
+    let builds = judged.circumstances().builds;
+    let of = |name| {
+        let doubt = known::is_unconfirmed(name, &builds).then(|| EndingRow::prose("", UNCONFIRMED));
+        std::iter::once(EndingRow::prose("known", name)).chain(advice(name)).chain(doubt)
+    };
     known_names(&judged.findings).into_iter().flat_map(of).collect()
 }
 

@@ -3,12 +3,12 @@
 //!
 //! The registry of known bugs has the versions, and [`TRIGGERS`] what leads to each crash. What the
 //! tester chose is left out, and what the user named is a risk that needs consent.
-//! One affected store is enough, and an unknown version counts as affected. A cluster that the
-//! tester started gets every request.
+//! One affected store is enough, and a build of unknown age counts as affected. A cluster that
+//! the tester started gets every request.
 
 use super::risk::Risk;
 use client::pd_http::ServerBuild;
-use findings::known::{self, KnownBug};
+use findings::known::{self, Build, KnownBug};
 use judge::excuses::known::{DESTROY_RACE, removes_replicas};
 use nemesis::{Fault, Verb};
 use plan::{
@@ -209,13 +209,13 @@ fn of_versions(
     builds: &[ServerBuild],
 ) -> impl Iterator<Item = (&'static Trigger, &'static KnownBug<'static>)> {
     let is_attached = plan.config.target.capabilities().shared;
-    let versions: Vec<_> =
-        builds.iter().map(|it| (it.component.to_owned(), it.version.clone())).collect();
+    let builds: Vec<Build> =
+        builds.iter().map(|own| Build::new(own.component, &own.version, &own.commit)).collect();
     TRIGGERS
         .iter()
         .filter(move |it| is_attached && (it.applies)(plan))
         .filter_map(|it| Some((it, known::named(it.bug)?)))
-        .filter(move |(_, bug)| bug.affected.includes_any(&versions))
+        .filter(move |(_, bug)| bug.affected.presence(&builds).is_possible())
 }
 
 /// Recognises the embedded cluster of any release. TiKV always reports a commit, if only as

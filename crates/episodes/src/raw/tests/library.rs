@@ -62,7 +62,8 @@ fn a_library_is_held_to_what_it_told_the_application() {
 #[test]
 fn its_sequences_have_only_its_calls_and_errors_that_a_store_can_send() {
     let verbs = vec![Verb::Get, Verb::Put, Verb::Scan, Verb::Cas];
-    let library = Library { verbs: verbs.clone(), flags: vec![Flag::KeyOnly] };
+    let library =
+        Library { verbs: verbs.clone(), flags: vec![Flag::KeyOnly], ..Library::default() };
     let mut generator = LibraryGenerator::new(1, library, Format::V1);
     let all: Vec<_> = (0..300).map(|_| generator.sequence()).collect();
     for sequence in &all {

@@ -17,6 +17,8 @@ const WAITER_DEADLOCK: &str = "lock-waiter-deadlock";
 const SERVED_MIN: usize = 10;
 /// A hang has begun by this time after the first question that got no response.
 const BEGUN_WITHIN_NS: u64 = 1_000 * MS;
+/// The release that wakes a waiter was sent at most so long before the waiter's own request.
+const WOKEN_WITHIN_NS: u64 = 5_000 * MS;
 
 pub(super) fn is_late(wait: &Wait) -> bool {
     wait.request.ended_ns >= wait.due_ns().saturating_add(WAIT_MARGIN_MS * MS)
@@ -56,8 +58,8 @@ pub(super) fn judge<'a>(wait: &'a Wait, recent: &Recent<'a>) -> Judged {
 
 /// In the known bug, a scheduler thread holds the latch and the queue of a fair waiter's key for
 /// good. So that waiter gets no response, nor does a later request for the key, and none is served,
-/// not even one that releases a lock. Any other thread that stops with that queue looks the same to
-/// clients.
+/// not even one that releases a lock. The bug needs a release that woke that waiter, and the
+/// waiter's timeout, both before the hang.
 pub(super) fn of_hang(hang: Hang, recent: &Recent<'_>) -> Finding {
     let Hang { store, since_ns, until_ns, responses } = hang;
     let begun_ns = since_ns.saturating_add(BEGUN_WITHIN_NS);
@@ -65,12 +67,13 @@ pub(super) fn of_hang(hang: Hang, recent: &Recent<'_>) -> Finding {
     let has_blocked_its_key = |it: &&Wait| {
         // The deadlock begins with the waiter's timeout.
         let later_ns = it.due_ns().min(since_ns).max(it.request.sent_ns);
+        let can_wake = it.request.sent_ns.saturating_sub(WOKEN_WITHIN_NS)..begun_ns;
         let is_blocked = |key| {
             open().any(|later| later.request.sent_ns > later_ns && later.request.keys.contains(key))
                 && recent.served_since(store, key, begun_ns).is_empty()
-                && recent.released_ns(store, key).is_none_or(|ns| ns < begun_ns)
+                && recent.released_ns(store, key).is_some_and(|ns| can_wake.contains(&ns))
         };
-        it.is_fair && it.request.sent_ns < begun_ns && it.request.keys.iter().all(is_blocked)
+        it.is_fair && it.due_ns() < begun_ns && it.request.keys.iter().all(is_blocked)
     };
     let first = open().filter(has_blocked_its_key).min_by_key(|it| it.request.sent_ns);
     let sentence = format!(

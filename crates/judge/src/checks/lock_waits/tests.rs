@@ -142,13 +142,19 @@ fn hang(at_s: u64, waits: &[Value]) -> Vec<Value> {
 /// It comes after the events of all other samples, whose stalls it would end.
 pub(crate) fn known_hang() -> Vec<Value> {
     let waiter = wait(1, "a", 4_989_900..5_000_000, "open");
-    hang(5_000, &[waiter, wait(2, "a", 4_992_000..5_000_000, "open")])
+    let later = wait(2, "a", 4_992_000..5_000_000, "open");
+    [released(4_989_950), hang(5_000, &[waiter, later])].concat()
+}
+
+fn released(ms: u64) -> Vec<Value> {
+    let release = json!({ "releases": [{ "request": sent(9, "a", ms..ms + 5) }] });
+    nemesis(ms / 1_000 + 1, NAME, release)
 }
 
 #[test]
-fn only_a_hang_that_blocks_the_key_of_a_fair_waiter_is_the_known_one() {
+fn only_a_hang_that_blocks_the_key_of_a_woken_and_expired_fair_waiter_is_the_known_one() {
     let known = |waits: &[Value]| {
-        let assessed = assess(&hang(20, waits));
+        let assessed = assess(&[released(9_950), hang(20, waits)].concat());
         assert_eq!((assessed.result(), assessed.findings.len()), (Stuck, 1));
         assessed.findings[0].known.is_some()
     };
@@ -160,9 +166,17 @@ fn only_a_hang_that_blocks_the_key_of_a_fair_waiter_is_the_known_one() {
     assert!(known(&[blocked.clone(), grants("b", 12_000)].concat()));
     assert!(!known(&[blocked.clone(), grants("a", 12_000)].concat()));
     assert!(!known(&[fair]), "nothing shows that its key is blocked");
-    let release = json!({ "releases": [{ "request": sent(2, "a", 12_000..12_005) }] });
-    let released = assess(&[nemesis(13, NAME, release), hang(20, &blocked)].concat());
-    assert!(released.findings[0].known.is_none(), "the key's latch is free");
+    for (release, why) in [
+        (released(12_000), "the key's latch is free"),
+        (released(1_000), "that release cannot have woken the waiter"),
+        (Vec::new(), "nothing woke the waiter"),
+    ] {
+        let assessed = assess(&[release, hang(20, &blocked)].concat());
+        assert!(assessed.findings[0].known.is_none(), "{why}");
+    }
+    let mut patient = blocked[0].clone();
+    patient["timeout-ms"] = 3_000.into();
+    assert!(!known(&[patient, later.clone()]), "its timeout came after the hang");
     assert!(!known(&[ordinary, later]) && !known(&[]));
 }
 

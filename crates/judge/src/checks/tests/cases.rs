@@ -55,7 +55,8 @@ fn a_store_that_was_restarted_explains_neither_a_late_stall_nor_a_dead_cluster()
     assert_eq!(standing(with_raft_faults(Some(200))), Standing::Failed);
     let unhealthy = nemesis(600, "not-whole", json!({ "missing": "2 of 3 stores are up" }));
     assert_eq!(standing(with_raft_faults(None).with(&unhealthy)), Standing::Failed);
-    let ordinary = Run::default().with(&traffic()).with(&known).with(&unhealthy);
+    let after_a_fault = Run::default().with(&traffic()).with(&samples::pause(2, 3));
+    let ordinary = after_a_fault.with(&known).with(&unhealthy);
     assert_eq!(kinds(&ordinary), [Kind::Crash, Kind::AfterExit]);
     assert_eq!(standing(ordinary), Standing::Undecided);
 }
@@ -321,7 +322,7 @@ fn matchers_of_declared_issues_get_the_versions_and_faults_of_a_run() {
     let mut run = Run::default().with(&traffic()).with(&samples::stall());
     run.header.insert("versions".into(), json!([{ "component": "pd", "version": "8.5.7" }]));
     let circumstances = run.assess().circumstances();
-    assert_eq!(circumstances.versions, [("pd".to_owned(), "8.5.7".to_owned())]);
+    assert_eq!(circumstances.builds, [findings::known::Build::new("pd", "8.5.7", "")]);
     assert_eq!(circumstances.faults, [("pause-leader".to_owned(), 100_000_000_000)]);
 }
 

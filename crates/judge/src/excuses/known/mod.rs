@@ -15,8 +15,14 @@ pub(crate) mod tests;
 pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
 pub use lagging_leader::FOLLOWER_READS;
 
-use crate::Verdict;
-use findings::known::{self, Circumstances, REGISTRY};
+use crate::{
+    Verdict,
+    records::{
+        audit,
+        observers::{CHANGE_FEED, RAFT_FAULTS},
+    },
+};
+use findings::known::{self, Build, Circumstances, KnownBug, Need, REGISTRY, Withdrawal};
 use histories::Header;
 use plan::config::{Config, Servers, TargetConfig};
 use serde::Deserialize;
@@ -30,12 +36,12 @@ const MERGING_CLIENTS_MIN: u64 = 64;
 impl Verdict {
     /// The assessment in which the findings of these registered bugs count as new.
     #[must_use]
-    pub fn with_fixed(mut self, fixed: &[String]) -> Self {
+    pub fn without(mut self, fixed: &[String], why: Withdrawal) -> Self {
         let is_fixed = |bug: &Option<String>| bug.as_ref().is_some_and(|it| fixed.contains(it));
         if !self.findings.iter().any(|it| is_fixed(&it.known)) {
             return self;
         }
-        known::withdraw(&mut self.findings, fixed);
+        known::withdraw(&mut self.findings, fixed, why);
         for report in self.interleavings.iter_mut().flat_map(|it| &mut it.findings) {
             report.known.take_if(|bug| fixed.contains(bug));
         }
@@ -51,11 +57,12 @@ impl Verdict {
             }
             _ => it.name.clone(),
         };
-        let versions = self.versions.iter();
+        let servers = self.versions.iter();
+        let servers = servers.map(|own| Build::new(&own.component, &own.version, &own.commit));
+        let library = self.interleavings.iter().filter_map(|search| search.totals.library.as_ref());
+        let library = library.map(|(name, version)| Build::new(name, version, ""));
         Circumstances {
-            versions: versions
-                .map(|build| (build.component.clone(), build.version.clone()))
-                .collect(),
+            builds: servers.chain(library).collect(),
             faults: self
                 .faults
                 .iter()
@@ -76,7 +83,7 @@ pub fn workarounds_field(config: &Config) -> Option<(String, serde_json::Value)>
         let last = last_for(Servers::Store(store)).or_else(|| last_for(Servers::Stores));
         last.is_some_and(|it| it.value().as_bool() == Some(false))
     };
-    let needed = REGISTRY.iter().flat_map(|bug| bug.matcher.settings).copied();
+    let needed = REGISTRY.iter().flat_map(KnownBug::settings);
     let off: BTreeSet<&str> =
         needed.filter(|key| (1..=config.cluster.stores).all(|it| is_off(key, it))).collect();
     (!off.is_empty()).then(|| (SWITCHED_OFF.to_owned(), off.into_iter().collect()))
@@ -85,10 +92,26 @@ pub fn workarounds_field(config: &Config) -> Option<(String, serde_json::Value)>
 pub(crate) fn circumstances(header: &Header, measured: &Verdict) -> Circumstances {
     let mut run = measured.circumstances();
     run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
-    run.merges_gets = merges_gets(header, measured);
+    run.had = needs_met(header, measured);
     let switched_off = header.fields.get(SWITCHED_OFF).map(Vec::deserialize);
     run.switched_off = switched_off.and_then(Result::ok).unwrap_or_default();
     run
+}
+
+/// Returns the needs of known bugs that a run met, apart from its faults and settings.
+fn needs_met(header: &Header, measured: &Verdict) -> Vec<Need<'static>> {
+    let promises = |field: &str| header.fields.contains_key(field);
+    let totals = measured.interleavings.as_ref().map(|search| &search.totals);
+    let has_subscribed = totals.is_some_and(|totals| totals.events.contains_key("subscriptions"));
+    // These move leaders without a fault of their own. A round inherits the faults of earlier ones.
+    let moves_leaders = totals.is_some() || promises(RAFT_FAULTS) || promises(audit::NAME);
+    let all = [
+        (Need::ReplicaReads, promises(FOLLOWER_READS)),
+        (Need::ChangeFeed, promises(CHANGE_FEED) || has_subscribed),
+        (Need::LeaderTransfer, moves_leaders),
+        (Need::MergedGets, merges_gets(header, measured)),
+    ];
+    all.into_iter().filter_map(|(need, is_met)| is_met.then_some(need)).collect()
 }
 
 /// Returns true if a run may have a known bug that only its operations tell from others.

@@ -152,9 +152,23 @@ fn no_recorded_bug_excuses_a_phantom_in_its_replay_or_itself_once_it_is_declared
     for bug in episodes::KNOWN_BUGS {
         let run = searched(json!({ "episodes": 1 })).with(&samples::episode(bug.name));
         assert!(findings::known_names(&run.assess().findings).contains(bug.name));
-        let fixed = run.assess().with_fixed(&[bug.name.into()]);
+        let fixed = run.assess().without(&[bug.name.into()], findings::known::Withdrawal::Declared);
         assert!(findings::known_names(&fixed.findings).is_empty(), "{}", bug.name);
         assert!(!is_known(&run.with(&samples::transaction(3, "r", "ghost"))), "{}", bug.name);
+    }
+}
+
+#[test]
+fn a_bug_of_a_library_is_new_in_a_version_with_its_fix() {
+    for (version, expected) in [
+        ("v2.0.8-0.20260803075849-c3b50791b9fb", true),
+        ("", true),
+        ("v2.0.8-0.20261217194019-390a48ea0000", false),
+    ] {
+        let run = searched(json!({ "episodes": 1, "library": ["client-go", version] }));
+        let assessed = run.with(&samples::episode("client-go-commit-abort")).assess();
+        let known = findings::known_names(&assessed.findings);
+        assert_eq!(known.contains("client-go-commit-abort"), expected, "{version}");
     }
 }
 

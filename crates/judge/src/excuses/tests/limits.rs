@@ -220,18 +220,23 @@ fn a_store_that_a_reading_follower_could_not_ask_is_no_lagging_leader() {
 }
 
 #[test]
-fn a_missing_region_is_the_race_with_a_split_only_on_master_after_replicas_moved() {
+fn a_missing_region_is_the_race_with_a_split_only_on_an_old_master_after_replicas_moved() {
     let (fsm, other) = ("components/raftstore/src/store/fsm/peer.rs:6267", "src/store/peer.rs:1");
-    for (version, fault, locations, expected) in [
-        ("9.0.0-beta.2", "churn", &[fsm][..], true),
-        ("9.0.0-beta.2", "move-replica", &[fsm, fsm], true),
-        ("8.5.7", "churn", &[fsm], false),
-        ("9.0.0-beta.2", "pause-leader", &[fsm], false),
-        ("9.0.0-beta.2", "churn", &[other], false),
-        ("9.0.0-beta.2", "churn", &[fsm, other], false),
+    let august = ("9.0.0-beta.2", "8e964719");
+    for ((version, commit), fault, locations, expected) in [
+        (("9.0.0-beta.2", "53f21a71"), "churn", &[fsm][..], false),
+        (august, "churn", &[fsm], true),
+        (august, "move-replica", &[fsm, fsm], true),
+        (("8.5.7", "3f446cfa"), "churn", &[fsm], false),
+        (august, "pause-leader", &[fsm], false),
+        (august, "churn", &[other], false),
+        (august, "churn", &[fsm, other], false),
     ] {
         let mut run = super::runs::missing_region(fault, locations);
-        run.header.insert("versions".into(), json!([{ "component": "tikv", "version": version }]));
+        run.header.insert(
+            "versions".into(),
+            json!([{ "component": "tikv", "version": version, "commit": commit }]),
+        );
         let assessed = run.assess();
         let crashes: Vec<_> = assessed.of_kind(Kind::Crash).collect();
         assert!(!crashes.is_empty());

@@ -5,15 +5,15 @@ use crate::{
         audit::known_snapshots,
         tests::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
     },
-    excuses::known::{feed_tests, restores},
+    excuses::known::{FOLLOWER_READS, feed_tests, restores},
     measurements::ended_early::Why,
 };
-use findings::known::{KnownBug, REGISTRY};
+use findings::known::{KnownBug, Need, REGISTRY};
 use serde_json::{Value, json};
 use std::{ops::Range, sync::LazyLock};
 
 pub const SECOND: u64 = 1_000_000_000;
-pub const KNOWN_PANIC: &str = "entries should not have been fetched";
+pub const KNOWN_PANIC: &str = "assertion failed: read.read_index.is_some()";
 
 pub struct Excused {
     pub name: &'static str,
@@ -68,8 +68,11 @@ pub fn client(at_s: u64, recovery: &Value) -> Vec<Value> {
     nemesis(at_s, "client-recovery", json!({ "client": "c", "recovery": recovery }))
 }
 
+/// A run in which [`KNOWN_PANIC`] is known.
 pub fn watched() -> Run {
-    liveness().with(&traffic())
+    let mut run = liveness().with(&traffic());
+    run.header.insert(FOLLOWER_READS.into(), true.into());
+    run
 }
 
 /// The leader misses its own write, which a follower has returned and which stays open for long.
@@ -143,7 +146,11 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         }
         _ => Run::default().with(&exit(5, "crash", bug.matcher.crash?)),
     };
-    if let Some(fault) = bug.matcher.fault {
+    if bug.needs.contains(&Need::ReplicaReads) {
+        run.header.insert(FOLLOWER_READS.into(), true.into());
+    }
+    let faults = [(Need::PowerFailure, "power-failure"), (Need::LeaderTransfer, "transfer-leader")];
+    if let Some((_, fault)) = faults.into_iter().find(|(need, _)| bug.needs.contains(need)) {
         let mut events = samples::pause(2, 3);
         for event in &mut events {
             event["value"]["name"] = fault.into();

@@ -57,6 +57,7 @@ impl ProgramClients {
         let (mut pool, worker) = connect().map_err(|trouble| trouble.to_string())?;
         let program = &worker.program;
         abilities.options.retain(|option| program.options().contains(option));
+        program.library_version().clone_into(&mut abilities.library_version);
         abilities.library = Some(program.library().to_owned());
         abilities.lacks_latest_reads = !program.supports("latest");
         abilities.lacks_unlocked_writes = !program.supports("w-unlocked");

@@ -48,6 +48,8 @@ impl LibraryClient {
         let has_call = |verb: &Verb| verb.operation().is_some_and(|name| program.supports(name));
         let flags = [(Flag::Reverse, "reverse"), (Flag::KeyOnly, "key_only")].into_iter();
         let supported = Library {
+            name: program.library().to_owned(),
+            version: program.library_version().to_owned(),
             verbs: Verb::ALL.into_iter().filter(has_call).collect(),
             flags: flags.filter(|(_, name)| program.supports(name)).map(|(flag, _)| flag).collect(),
         };
@@ -68,7 +70,7 @@ impl LibraryClient {
     }
 
     fn lacks(&self, step: &Step) -> bool {
-        let Library { verbs, flags } = &self.supported;
+        let Library { verbs, flags, .. } = &self.supported;
         step.verb.operation().is_some() && !verbs.contains(&step.verb)
             || step.verb == Verb::Scan && step.flags.iter().any(|flag| !flags.contains(flag))
     }
