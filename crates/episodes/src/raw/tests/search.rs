@@ -149,7 +149,7 @@ fn a_race_is_replayed_alone_and_then_beside_its_copies() {
 
 #[test]
 fn a_search_with_a_library_begins_no_sequence_after_its_time() {
-    let library = Library { verbs: vec![Verb::Get, Verb::Put], flags: Vec::new() };
+    let library = Library { verbs: vec![Verb::Get, Verb::Put], ..Library::default() };
     let mut bed = Brittle { library: Some(library), ..Brittle::default() };
     let goal = Goal::Search(1, vec![Format::V1], Duration::from_millis(250));
     run(&goal, &mut bed, &mut Final::default());
