@@ -17,6 +17,8 @@ use targets::under_test::UnderTest;
 
 /// The time that a client gets to recover. Only a client that fails makes the run wait for it.
 const PATIENCE_MIN: Duration = Duration::from_mins(1);
+/// The time that a process gets to respond if its kind of request mostly timed out.
+const CONFIRMED_WITHIN: Duration = Duration::from_secs(20);
 /// SIGHUP, SIGINT, SIGKILL and SIGTERM.
 const OUTSIDE_SIGNALS: [i32; 4] = [1, 2, 9, 15];
 
@@ -146,12 +148,15 @@ impl Session<'_> {
         read_again(&written, reader, &mut self.recording.client(), timeout, COUNT_WITHIN).await;
         self.workers.read_expired().await;
 
-        let is_blamed =
-            |own: &Attempts| own.progress() == Progress::ClientFails && own.doubt.is_none();
+        let mut failing: Vec<&Attempts> = report.requests.iter().collect();
+        failing.retain(|own| own.progress() == Progress::ClientFails);
+        let is_blamed = failing.iter().any(|own| own.doubt.is_none());
+        // Only a starved machine excuses these timeouts, and a shorter wait rules that out.
+        let patience = if failing.is_empty() { patience } else { CONFIRMED_WITHIN };
         if let Some(probe) = &probe
             && !is_settled
-            && !report.requests.iter().any(is_blamed)
-            && let Some(unfinished) = probe.await_overdue().await
+            && !is_blamed
+            && let Some(unfinished) = probe.await_overdue(patience).await
         {
             report.recovery = unfinished;
         }

@@ -71,7 +71,7 @@ impl<'a> RecoveryProbe<'a> {
 
     /// Waits for the processes that were replaced because they missed a deadline. Returns `None`
     /// once all have responded. A paused one may now repeat its write, so no raw read may follow.
-    pub async fn await_overdue(&self) -> Option<Recovery> {
+    pub async fn await_overdue(&self, patience: Duration) -> Option<Recovery> {
         let supervisors = || self.workers.libraries.supervisors();
         supervisors().for_each(Supervisor::resume_overdue);
         let mut waited = Duration::ZERO;
@@ -79,7 +79,7 @@ impl<'a> RecoveryProbe<'a> {
         while unserved < self.patience {
             let overdue: Vec<_> = supervisors().flat_map(Supervisor::overdue).collect();
             let request = *overdue.first()?;
-            if waited >= self.patience {
+            if waited >= patience {
                 return Some(Recovery::Hanging {
                     processes: overdue.len(),
                     request: request.to_owned(),

@@ -78,19 +78,25 @@ pub(super) fn of_failover(client: &str, streak: &FailureStreak, missed: &MissedF
     Claim::new(finding, premises.into_iter().chain(doubt(streak.doubt.as_deref())))
 }
 
-/// Applies the rule of progress. `client` is `None` for the tester's own, which is never blamed.
-/// Returns at most one claim for each kind of request, the best founded first.
-pub(super) fn of_attempts(client: Option<&str>, all: &[Attempts]) -> Vec<Claim> {
+/// Returns the best founded attempts of each kind of request that mostly fails.
+pub(super) fn failing(all: &[Attempts]) -> Vec<&Attempts> {
     let mut failing: Vec<&Attempts> = all.iter().collect();
     failing.retain(|own| matches!(own.progress(), Progress::ClientFails | Progress::Unserved));
     failing.sort_by_key(|own| (own.doubt.is_some(), own.progress() == Progress::Unserved));
     let mut seen = BTreeSet::new();
     failing.retain(|own| seen.insert(own.request.clone()));
-    let mut claims: Vec<Claim> = failing.into_iter().map(|own| failing_kind(client, own)).collect();
+    failing
+}
 
-    seen.extend(all.iter().filter(|own| own.ok > 0).map(|own| own.request.clone()));
+/// Applies the rule of progress. `client` is `None` for the tester's own, which is never blamed.
+pub(super) fn of_attempts(client: Option<&str>, all: &[Attempts]) -> Vec<Claim> {
+    let failing = failing(all);
+    let mut claims: Vec<Claim> = failing.iter().map(|own| failing_kind(client, own)).collect();
+
+    let succeeding = all.iter().filter(|own| own.ok > 0);
+    let mut seen: BTreeSet<_> = succeeding.chain(failing).map(|own| &own.request).collect();
     for attempts in all.iter().filter(|own| own.failures() > 0) {
-        if seen.insert(attempts.request.clone()) {
+        if seen.insert(&attempts.request) {
             let request = quoted(&attempts.request);
             let failed = counted(attempts.failures(), "attempt");
             let error = quoted(&attempts.error);

@@ -13,10 +13,17 @@ pub(crate) use claims::FAILING_REQUESTS;
 pub use report::{ClientExit, ClientReport, Recovery};
 
 use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing, vacuous},
+    checks::{
+        check::{Check, Facts, Outcome, announced, missing, vacuous},
+        requests::result_name,
+    },
     excuses::{Claim, Premise},
+    records::quoted,
 };
-use findings::{Finding, Kind, Requested, Severity, Status, Topic};
+use findings::{
+    Finding, Kind, Requested, Severity, Status, Topic,
+    progress::{Attempts, Progress},
+};
 use histories::{EventRef, Header, Process, WhatRef};
 use serde::Deserialize;
 
@@ -79,7 +86,8 @@ impl Check for ClientCheck {
             return Outcome { results, ..Outcome::claiming(claims) };
         };
         if report.recovery == Recovery::OwnClient {
-            return Outcome::claiming(claims::of_attempts(None, &report.requests));
+            let claims = claims::of_attempts(None, &report.requests);
+            return Outcome { results: operation_results(report), ..Outcome::claiming(claims) };
         }
 
         let client = &*report.client;
@@ -102,13 +110,24 @@ impl Check for ClientCheck {
             let reason = "the client program does not support it";
             Requested::new(Topic::Operation, name, Status::NotTested, reason)
         });
-        let results = [own].into_iter().chain(lacking).collect();
+        let results = [own].into_iter().chain(operation_results(report)).chain(lacking).collect();
         Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1)
     }
 }
 
 fn result(status: Status, detail: &str) -> Requested {
     Requested::new(Topic::Setting, NAME, status, detail)
+}
+
+/// A kind of request that mostly fails has not passed, although some succeeded.
+fn operation_results(report: &ClientReport) -> Vec<Requested> {
+    let of_kind = |attempts: &Attempts| {
+        let is_blamed = attempts.progress() == Progress::ClientFails && attempts.doubt.is_none();
+        let status = if is_blamed { Status::Failed } else { Status::NotTested };
+        let name = quoted(result_name(&attempts.request));
+        Requested::new(Topic::Operation, name, status, format!("most failed{}", attempts.scope))
+    };
+    claims::failing(&report.requests).into_iter().map(of_kind).collect()
 }
 
 fn own_result(report: &ClientReport, claims: &[Claim]) -> Requested {

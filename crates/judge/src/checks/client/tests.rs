@@ -86,6 +86,8 @@ fn a_client_that_never_succeeds_is_named_and_its_run_is_not_too_short() {
         Run::new(json!({ "concurrency": 4 }), &[&nemesis(9, super::FIELD, report)]).assess();
     let sentences: Vec<_> = verdict.findings.iter().map(|finding| &finding.sentence).collect();
     assert_eq!(sentences, ["c always fails batch-put across regions"]);
+    let batches = verdict.requests.iter().find(|request| request.name == "batch-put");
+    assert_eq!(batches.map(|request| request.result), Some(Failed));
 }
 
 #[test]

@@ -16,5 +16,6 @@ mod tests;
 pub use ask::{Ask, REQUESTS, of_plan, option_events};
 pub(crate) use blame::blame;
 pub(crate) use check::{RequestCheck, unmet};
+pub(crate) use operations::result_name;
 pub use substitutes::SENT_DIRECTLY;
 pub(crate) use sums::{add_part, of_shards};

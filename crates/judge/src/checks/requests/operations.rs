@@ -129,6 +129,18 @@ impl Operations {
     }
 }
 
+/// The name under which a workload's kind of request, such as `large put`, has its result.
+pub(crate) fn result_name(request: &str) -> &str {
+    match request {
+        "large put" | "large cas" => LARGE_WRITE,
+        "optimistic transaction" => "optimistic txn",
+        "pessimistic transaction" => "pessimistic txn",
+        "read-only transaction" | "latest read" => "read-only txn",
+        "stale read" => "stale read-only txn",
+        other => other,
+    }
+}
+
 fn count(kinds: &mut Vec<(&'static str, Count)>, name: &'static str, is_ok: bool) {
     let at = kinds.iter().position(|it| it.0 == name).unwrap_or_else(|| {
         kinds.push((name, Count::default()));
