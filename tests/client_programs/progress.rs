@@ -28,7 +28,7 @@ fn assert_stuck(place: &Place, (code, said): (Option<i32>, String), identity: &s
     let failures = findings.iter().filter(|finding| finding.is_new_failure());
     let identities: Vec<_> = failures.map(|finding| &finding.identity).collect();
     assert_eq!(identities, [identity], "{said}");
-    assert!(said.contains("worker.sh") && said.contains("out of order"), "{said}");
+    assert!(said.contains("`bash ") && said.contains("out of order"), "{said}");
 }
 
 #[test]

@@ -17,7 +17,8 @@ pub(crate) const LOSE_STORE: &str = nemesis::Deck::LOSE_STORE;
 /// The name of the events.
 const STEP: &str = "liveness";
 const CONTROL_MS_MAX: u64 = 1_000;
-pub(crate) const FAILOVER_MAX: &str = "--failover-max";
+/// The flag of the user's bound for a failover, and the name of its result.
+pub const FAILOVER_MAX: &str = "--failover-max";
 
 /// An observation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

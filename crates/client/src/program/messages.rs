@@ -88,7 +88,7 @@ pub(super) fn confirms_reset(line: &[u8]) -> bool {
 impl Response {
     /// Reads the response to a request with these statements. With `lists` values are lists.
     pub(super) fn read(line: &[u8], statements: &[Statement], lists: bool) -> Result<Self, String> {
-        let invalid = |reason: &str| format!("{}: {reason}", not_understood(line));
+        let invalid = |reason: &str| super::excerpt(&format!("{}: {reason}", not_understood(line)));
         let mut response: Self =
             serde_json::from_slice(line).map_err(|error| invalid(&error.to_string()))?;
         if response.kind != Kind::Ok {

@@ -168,7 +168,7 @@ async fn ask(
 /// Reads the response to a raw operation. The error says why it is invalid.
 fn raw_outcome(operation: &Operation, line: &[u8]) -> Result<RequestOutcome, String> {
     let (outcome, error) = exchange::reply(operation, line)
-        .map_err(|reason| format!("{}: {reason}", not_understood(line)))?;
+        .map_err(|reason| excerpt(&format!("{}: {reason}", not_understood(line))))?;
     Ok(match outcome {
         Outcome::Ok(answer) => RequestOutcome::Ok(answer),
         Outcome::Fail => RequestOutcome::NotApplied(reported(error)),

@@ -89,7 +89,8 @@ impl Handshake {
             Ok(Ready::Refuses { error }) => return Err(Rejected(super::excerpt(&error))),
             Err(_) => return Err(Failed(not_understood(response))),
         };
-        let invalid = |error| Failed(format!("{}: {error}", not_understood(response)));
+        let invalid =
+            |error| Failed(super::excerpt(&format!("{}: {error}", not_understood(response))));
         let common: CommonAbilities = serde_json::from_slice(response).map_err(invalid)?;
         if self.is_scheduled {
             common.check_library().map_err(Failed)?;

@@ -13,6 +13,7 @@ pub(crate) use claims::FAILING_REQUESTS;
 pub use report::{ClientExit, ClientReport, Recovery};
 
 use crate::{
+    Verdict,
     checks::{
         check::{Check, Facts, Outcome, announced, missing, vacuous},
         requests::result_name,
@@ -111,7 +112,23 @@ impl Check for ClientCheck {
             Requested::new(Topic::Operation, name, Status::NotTested, reason)
         });
         let results = [own].into_iter().chain(operation_results(report)).chain(lacking).collect();
-        Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1)
+        let outcome = Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1);
+        if surest.is_some_and(|(streak, _)| streak.doubt.is_none()) {
+            outcome.reporting(fail_failover_bound)
+        } else {
+            outcome
+        }
+    }
+}
+
+/// The bound has not passed if only the cluster met it.
+fn fail_failover_bound(verdict: &mut Verdict) {
+    let names = [liveness::FAILOVER_MAX, liveness::Check::Failover.name()];
+    for bound in &mut verdict.requests {
+        if bound.topic == Topic::Bound && names.contains(&bound.name.as_str()) {
+            bound.result = Status::Failed;
+            bound.detail = format!("the client exceeded it; the cluster: {}", bound.detail);
+        }
     }
 }
 
