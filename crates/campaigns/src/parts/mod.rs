@@ -144,7 +144,9 @@ impl Parts<'_> {
                 progress: self.progress,
                 audience: &Nobody,
             };
-            let fitted = whole.fit(&target).await?;
+            let mut fitted = whole.fit(&target).await?;
+            // Each part's prefix continues the claim of the whole run.
+            target.confine(&mut fitted.config);
             let parts = Parts { plan: &fitted, ..*self };
             parts.one_after_another(&target, &interrupt).await
         };
@@ -264,8 +266,6 @@ impl Parts<'_> {
 /// Deletes the keys of a run that is over. A failure is only reported, since no other run uses
 /// these keys.
 pub(crate) async fn delete_keys(config: &Config, target: &UnderTest, progress: &Progress) {
-    let mut config = config.clone();
-    target.confine(&mut config);
     let workload = &config.workload;
     // Our own clusters run no GC, so transactional deletes would only add versions.
     if workload.name.is_transactional() && config.target.is_ours() {

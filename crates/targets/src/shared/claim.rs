@@ -1,7 +1,7 @@
 //! [`Claim`]: the part of the prefix that one run owns on a shared cluster.
 //!
-//! A part is random and never stored in a plan, so no two runs have the same, whatever their plans
-//! and seeds. It is `PREFIXrun-0123456789/`, or a table of its own if the keys are rows. A run
+//! A part is random and follows whatever prefix a plan has, so no two runs have the same, even with
+//! one seed. It is `PREFIXrun-0123456789/`, or a table of its own if the keys are rows. A run
 //! writes, quotes and deletes only the keys of its part.
 
 use histories::Key;
@@ -16,32 +16,29 @@ const DIGITS: usize = 10;
 /// The part of a prefix that belongs to one run.
 #[derive(Debug, Clone)]
 pub(crate) struct Claim {
-    /// The prefix that the user gave.
-    given: String,
-    /// What follows it in the run's keys.
-    part: String,
+    /// The user's prefix, and what the run has added to it.
+    prefix: String,
 }
 
 impl Claim {
     /// Draws a part of the configured prefix.
     #[expect(clippy::disallowed_methods, reason = "runs with the same seed must differ")]
     pub fn draw(config: &Config) -> Self {
-        let given = config.workload.prefix.clone();
+        let given = &config.workload.prefix;
         let part = if config.workload.read_paths.is_empty() {
             let number = rand::random::<u64>() % 10_u64.pow(DIGITS as u32);
             format!("{MARK}{number:0DIGITS$}/")
         } else {
             Alphanumeric.sample_string(&mut rand::rng(), TABLE_BYTES.saturating_sub(given.len()))
         };
-        Self { given, part }
+        Self { prefix: format!("{given}{part}") }
     }
 
-    /// Moves the keys of a configuration into the part. Its prefix may continue the given one.
+    /// Moves the keys of a configuration into the part, unless they are within it already.
     pub fn confine(&self, config: &mut Config) {
-        let Self { given, part } = self;
-        let prefix = &mut config.workload.prefix;
-        let rest = prefix.strip_prefix(given.as_str()).unwrap_or(prefix);
-        *prefix = format!("{given}{part}{rest}");
+        if !config.workload.prefix.starts_with(&self.prefix) {
+            config.workload.prefix.clone_from(&self.prefix);
+        }
     }
 }
 
@@ -108,12 +105,12 @@ mod tests {
     #[test]
     fn the_parts_of_a_long_run_lie_within_its_claim() {
         let claim = Claim::draw(&config("p/"));
-        let [whole, first] = ["p/", "p/000001/"].map(|prefix| {
-            let mut config = config(prefix);
-            claim.confine(&mut config);
-            config.workload.prefix
-        });
-        assert_eq!(first, whole + "000001/");
+        let mut config = config("p/");
+        claim.confine(&mut config);
+        config.workload.prefix += "000001/";
+        let first = config.workload.prefix.clone();
+        claim.confine(&mut config);
+        assert!(config.workload.prefix == first && first.starts_with("p/run-"), "{first}");
     }
 
     #[test]
