@@ -33,11 +33,16 @@ impl OtherSettings {
 
     /// Returns the plan with the current settings, as far as it has their stores.
     pub fn applied_to(&self, mut plan: Plan) -> Plan {
-        let stores = plan.config.cluster.stores;
+        let has_server = |setting: &&ServerSetting| match setting.servers() {
+            Servers::Store(number) => {
+                number <= plan.config.cluster.stores || plan.store_ids().contains(&number.into())
+            }
+            Servers::Stores | Servers::Pd => true,
+        };
+        let added: Vec<_> = self.current.iter().filter(has_server).cloned().collect();
         if let Some(settings) = plan.config.target.settings_mut() {
             remove_each(settings, &self.replaced);
-            let has_server = |setting: &&ServerSetting| !matches!(setting.servers(), Servers::Store(number) if number > stores);
-            settings.extend(self.current.iter().filter(has_server).cloned());
+            settings.extend(added);
         }
         plan
     }
