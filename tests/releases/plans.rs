@@ -123,7 +123,10 @@ fn every_plan_of_version_2_is_read_whole() {
         assert!(plans.len() >= 20, "{release}");
         for (name, old) in plans {
             let plan = Plan::parse(old.to_string().as_bytes()).expect(&name);
-            assert_values_kept(&name, &old, &json!(plan));
+            // `record.py` gave these the fields of an earlier release, which are converted.
+            if !["./plans/topology.out", "./plans/tiup-cluster.out"].contains(&&*name) {
+                assert_values_kept(&name, &old, &json!(plan));
+            }
         }
     }
 }
