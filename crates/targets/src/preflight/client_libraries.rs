@@ -29,6 +29,17 @@ const CODE: [&str; 16] = [
     "cjs", "class", "dll", "go", "jar", "java", "js", "mjs", "node", "php", "pm", "py", "rb", "rs",
     "so", "ts",
 ];
+/// The runtime libraries of compilers. They are part of the machine, wherever they are installed.
+const RUNTIMES: [&str; 8] = [
+    "libatomic.so",
+    "libc++.so",
+    "libc++abi.so",
+    "libc.so",
+    "libgcc_s.so",
+    "libm.so",
+    "libstdc++.so",
+    "libunwind.so",
+];
 /// The variables from which interpreters take their search paths.
 const SEARCH_PATHS: [&str; 5] = ["CLASSPATH", "NODE_PATH", "PERL5LIB", "PYTHONPATH", "RUBYLIB"];
 /// The most entries that are looked at below one folder, the nearest first.
@@ -153,7 +164,9 @@ fn shared_libraries(words: &[PathBuf]) -> impl Iterator<Item = PathBuf> {
             all.extend(paths.filter_map(|(path, _)| fs::canonicalize(path).ok()));
         }
     }
-    all.into_iter().filter(|library| !is_of_system(library))
+    all.into_iter().filter(|library| {
+        !is_of_system(library) && !RUNTIMES.contains(&name_without_version(library))
+    })
 }
 
 fn output(program: &Path, arguments: &[&Path]) -> String {
