@@ -47,6 +47,9 @@ require() {
 
 require_go() { require Go 1.27 go version; }
 
+# Maven prefers JAVA_HOME to the Java on the path.
+java_of_maven() { mvn --batch-mode --version | grep '^Java version'; }
+
 require_node() { require Node.js 26 node --version; }
 
 # from_go PACKAGE@VERSION

@@ -18,6 +18,7 @@ check_requirements() {
     require Python 3.15 python3.15 --version
     require Java 25 javac --version
     require Maven 3.10 mvn --batch-mode --version
+    require "in JAVA_HOME a JDK" 25 java_of_maven
     ;;
   esac
 }

@@ -22,7 +22,7 @@ jobs:
       - name: Rust
         run: rustup toolchain install 1.100 --profile minimal --component rustfmt,clippy && rustup default 1.100
       - uses: ./.github/toolchains
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cargo/registry
@@ -33,9 +33,9 @@ jobs:
       - name: cargo-deny and cargo-nextest
         uses: taiki-e/install-action@v2
         with:
-          tool: cargo-deny@0.19.0,cargo-nextest@0.9.132
+          tool: cargo-deny@0.22.3,cargo-nextest@0.9.155
       - name: Everything that a change must pass
         # The long tier needs root. Variables go through env, because sudo-rs ignores --preserve-env.
-        run: sudo env "PATH=$PATH" "HOME=$HOME" ADVISORIES=1 .ci/run
+        run: sudo env "PATH=$PATH" "HOME=$HOME" "JAVA_HOME=$JAVA_HOME" ADVISORIES=1 .ci/run
       - name: Give the build back to the runner's user, for the cache
         run: sudo chown -R "$USER" target ~/.cargo

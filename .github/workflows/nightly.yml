@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v7
       - name: Rust
         run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cargo/registry
@@ -87,7 +87,7 @@ jobs:
           jepsen-tikv --version
           jepsen-tikv doctor --runs-dir nights
       # Plans that failed in earlier nights, and their summaries, which the trend is made from.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: nights
           key: nights-${{ matrix.target }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -124,7 +124,7 @@ jobs:
         if: always()
         run: rm -rf nights/*/runs nights/*/failing
       # A job that failed before the restore must not save an empty cache.
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always() && steps.night.outcome != 'skipped'
         with:
           path: nights
@@ -149,7 +149,7 @@ jobs:
         run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - uses: taiki-e/install-action@v2
         with:
-          tool: cargo-nextest@0.9.132
+          tool: cargo-nextest@0.9.155
       - uses: ./.github/toolchains
       - name: TiKV and PD
         run: |
@@ -173,10 +173,10 @@ jobs:
         run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - uses: taiki-e/install-action@v2
         with:
-          tool: cargo-nextest@0.9.132
+          tool: cargo-nextest@0.9.155
       - uses: ./.github/toolchains
       - name: The slowest tests
-        run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run nightly
+        run: sudo env "PATH=$PATH" "HOME=$HOME" "JAVA_HOME=$JAVA_HOME" .ci/run nightly
 
   arm:
     runs-on: ubuntu-24.04-arm

@@ -29,7 +29,7 @@ jobs:
           rustup toolchain install 1.100 --profile minimal --target ${{ matrix.arch }}-unknown-linux-musl
           rustup default 1.100
           sudo apt-get update && sudo apt-get install -y --no-install-recommends musl-tools
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version-file: .python-version
       - run: packaging/release.sh "$TAG"

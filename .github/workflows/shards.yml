@@ -56,7 +56,7 @@ jobs:
       - name: Allow the user namespaces that disk faults need
         run: sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       # The whole nights: the plans that failed in them are shared among the machines, too.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: nights
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
@@ -100,7 +100,7 @@ jobs:
         run: |
           curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
           echo "$HOME/.tiup/bin" >> "$GITHUB_PATH"
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: nights
           key: shards-${{ github.run_id }}-${{ github.run_attempt }}
@@ -127,7 +127,7 @@ jobs:
       - name: What the next night needs
         if: always()
         run: rm -rf nights/*/runs nights/*/failing
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always() && steps.night.outcome != 'skipped'
         with:
           path: nights

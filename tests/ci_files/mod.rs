@@ -194,6 +194,8 @@ fn workflows_pin_their_runners_and_do_not_rely_on_sudo_for_variables() {
     }
     for (file, job, expected) in [
         ("ci", "ci", "ADVISORIES=1\n"),
+        ("ci", "ci", "JAVA_HOME="),
+        ("nightly", "slow-tests", "JAVA_HOME="),
         ("nightly", "real-binaries", "/tikv/tikv-server\n"),
         ("nightly", "real-binaries", "/pd/pd-server\n"),
     ] {
