@@ -12,5 +12,6 @@ mod disk;
 mod ended;
 mod many;
 mod nights;
+mod read_only;
 mod tester;
 mod unreachable;

@@ -8,7 +8,12 @@ use crate::{latest, run_files::is_plain};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs::{self, File},
-    io::{self, Read},
+    io::{
+        self,
+        ErrorKind::{PermissionDenied, ReadOnlyFilesystem},
+        Read,
+    },
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
 use zip::ZipArchive;
@@ -21,9 +26,12 @@ const SPARE_BYTES: u64 = 16 << 20;
 
 /// Unpacks an archive next to itself, unless that was done before, and returns the run's directory.
 /// Its name has a hash of the contents, because every nightly run gives its archives the same names.
+///
+/// If the archive's folder is read-only, the run goes into a new temporary folder. That stays,
+/// because commands write their results into the run.
 pub fn unpack(path: &Path) -> io::Result<PathBuf> {
     let file = File::open(path)?;
-    let mut room = file.metadata()?.len().saturating_mul(GROWTH_MAX).saturating_add(SPARE_BYTES);
+    let room = file.metadata()?.len().saturating_mul(GROWTH_MAX).saturating_add(SPARE_BYTES);
     let mut archive = ZipArchive::new(file)?;
     let (mut hash, mut files) = (crc32fast::Hasher::new(), Vec::new());
     for index in 0..archive.len() {
@@ -46,22 +54,46 @@ pub fn unpack(path: &Path) -> io::Result<PathBuf> {
         return Err(malformed(&format!("it has more than {FILES_MAX} files")));
     }
     let stem = path.file_stem().unwrap_or_default().display();
-    let run = path.with_file_name(format!("{stem}-{:08x}", hash.finalize()));
-    if run.symlink_metadata().is_ok_and(|it| it.is_dir()) {
-        return Ok(run);
+    let name = format!("{stem}-{:08x}", hash.finalize());
+    match tempfile::tempdir_in(std::path::absolute(path)?.with_file_name(".")) {
+        Ok(staging) => {
+            let run = path.with_file_name(&name);
+            if !run.symlink_metadata().is_ok_and(|found| found.is_dir()) {
+                let unpacked = staging.path().join(name);
+                extract(&mut archive, &wanted, &unpacked, room)?;
+                fs::rename(unpacked, &run)?;
+            }
+            Ok(run)
+        }
+        Err(error) if matches!(error.kind(), PermissionDenied | ReadOnlyFilesystem) => {
+            let private = tempfile::Builder::new()
+                .prefix("jepsen-tikv-archive-")
+                .permissions(fs::Permissions::from_mode(0o700))
+                .tempdir()?;
+            extract(&mut archive, &wanted, &private.path().join(&name), room)?;
+            Ok(private.keep().join(name))
+        }
+        Err(error) => Err(error),
     }
-    let fresh = tempfile::tempdir_in(std::path::absolute(path)?.with_file_name("."))?;
-    let unpacked = fresh.path().join("run");
+}
+
+/// Copies the entries with these indexes to their names in `run`, up to `room` bytes in all.
+fn extract(
+    archive: &mut ZipArchive<File>,
+    wanted: &[(usize, &Path)],
+    run: &Path,
+    mut room: u64,
+) -> io::Result<()> {
     for (index, name) in wanted {
-        let (entry, to) = (archive.by_index(index)?, unpacked.join(name));
-        to.parent().map(fs::create_dir_all).transpose()?;
-        room -= io::copy(&mut entry.take(room), &mut File::create_new(to)?)?;
+        let entry = archive.by_index(*index)?;
+        let destination = run.join(name);
+        destination.parent().map(fs::create_dir_all).transpose()?;
+        room -= io::copy(&mut entry.take(room), &mut File::create_new(destination)?)?;
         if room == 0 {
             return Err(malformed(&format!("it grows to more than {GROWTH_MAX} times its size")));
         }
     }
-    fs::rename(unpacked, &run)?;
-    Ok(run)
+    Ok(())
 }
 
 /// A plain file of an archive.

@@ -144,6 +144,9 @@ fn open_container(path: &mut PathBuf) -> Result<(), Failure> {
     if head(path).starts_with("PK\x03\x04") {
         let word = path_word(path);
         *path = unpack(path).map_err(|error| {
+            if error.raw_os_error().is_some() {
+                return Failure::new(Exit::TargetOrDisk, format!("cannot unpack {word}: {error}"));
+            }
             // The "end of central directory" is an archive's last record, which unzip needs too.
             let advice = if error.to_string().contains("find EOCD") {
                 "the file is truncated, so copy it again".to_owned()
