@@ -3,10 +3,11 @@
 
 use crate::{
     excerpt,
-    place::{judgement, tester},
+    place::{Place, judgement, tester},
 };
 use checker::FindingKind;
 use insta::assert_snapshot;
+use serde_json::json;
 use std::{
     path::{Path, PathBuf},
     process::Output,

@@ -247,12 +247,15 @@ fn met(simulation: &Simulation, what: &Disturbance, links: &[Link]) -> u64 {
     let counts = counts(simulation, links);
     match what {
         Disturbance::Cut(_) => simulation.dropped(links),
-        Disturbance::Delay { .. } => counts.sent,
-        // A healthy network delivers a few messages late too.
-        Disturbance::Lose { late_per_mille: 0, .. } if !links.is_empty() => {
-            counts.lost + counts.twice
+        Disturbance::Delay { ms_max: 1.. } => counts.sent,
+        // Only what it asks for is its effect: a healthy network delivers a few messages late too,
+        // and another fault may lose some.
+        Disturbance::Lose { lost_per_mille, twice_per_mille, late_per_mille, late_ms_max } => {
+            let lost = if *lost_per_mille > 0 { counts.lost } else { 0 };
+            let twice = if *twice_per_mille > 0 { counts.twice } else { 0 };
+            let late = if *late_per_mille > 0 && *late_ms_max > 0 { counts.late } else { 0 };
+            lost + twice + late
         }
-        Disturbance::Lose { .. } => counts.lost + counts.twice + counts.late,
         Disturbance::SlowNetwork { .. } => counts.slowed_bytes,
         Disturbance::SlowDisk { place, .. } => simulation.slow_writes(node(*place)),
         Disturbance::HungDisk { place } => simulation.hung_writes(node(*place)),
@@ -317,9 +320,9 @@ impl InForce {
             Disturbance::Lose { .. } => {
                 let (now, before) = (counts(simulation, &self.links), self.counts_before);
                 format!(
-                    "of {} messages, {} were lost, {} duplicated, {} delayed",
-                    now.sent - before.sent,
+                    "{} of {} messages were lost, {} duplicated, {} delayed",
                     now.lost - before.lost,
+                    now.sent - before.sent,
                     now.twice - before.twice,
                     now.late - before.late
                 )
