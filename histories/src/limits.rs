@@ -60,13 +60,36 @@ impl fmt::Display for Limit {
 
 /// Returns true if JSON has so many elements that it must not be parsed into values.
 pub(crate) fn has_too_many_elements(json: &[u8]) -> bool {
-    let (mut is_in_string, mut is_escaped) = (false, false);
-    let is_separator = |byte: &&u8| {
-        is_in_string ^= **byte == b'"' && !is_escaped;
-        is_escaped = **byte == b'\\' && !is_escaped;
-        **byte == b',' && !is_in_string
-    };
-    json.len() > ELEMENTS_MAX && json.iter().filter(is_separator).nth(ELEMENTS_MAX).is_some()
+    // A comma follows every element but the last.
+    let mut commas = outside_strings(json).filter(|byte| *byte == b',');
+    json.len() > ELEMENTS_MAX && commas.nth(ELEMENTS_MAX - 1).is_some()
+}
+
+/// Returns true if JSON is nested too deeply, even in a field that its reader would skip.
+pub(crate) fn is_too_deep(json: &[u8]) -> bool {
+    // Few events have that many brackets at all, and counting them is much faster.
+    if memchr::memchr2_iter(b'[', b'{', json).nth(DEPTH_MAX).is_none() {
+        return false;
+    }
+    let mut depth = 0_usize;
+    outside_strings(json).any(|byte| {
+        match byte {
+            b'[' | b'{' => depth += 1,
+            b']' | b'}' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        depth > DEPTH_MAX
+    })
+}
+
+fn outside_strings(json: &[u8]) -> impl Iterator<Item = u8> {
+    let mut is_in_string = false;
+    let mut is_escaped = false;
+    json.iter().copied().filter(move |byte| {
+        is_in_string ^= *byte == b'"' && !is_escaped;
+        is_escaped = *byte == b'\\' && !is_escaped;
+        !is_in_string
+    })
 }
 
 /// A source that fails once the process has grown too much while reading it. Whoever collects the
@@ -130,4 +153,25 @@ fn kib_field(path: &str, name: &str) -> Option<u64> {
     let text = std::fs::read_to_string(path).ok()?;
     let value = text.lines().find_map(|line| line.strip_prefix(name))?;
     Some(value.split_whitespace().next()?.parse::<u64>().ok()? << 10)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_element_beyond_the_limit_is_too_many() {
+        let list = |length: usize| format!("[{}1]", "1,".repeat(length - 1));
+        assert!(!has_too_many_elements(list(ELEMENTS_MAX).as_bytes()));
+        assert!(has_too_many_elements(list(ELEMENTS_MAX + 1).as_bytes()));
+    }
+
+    #[test]
+    fn only_open_brackets_outside_strings_are_levels() {
+        let nested = |depth: usize| "[".repeat(depth) + &"]".repeat(depth);
+        assert!(!is_too_deep(nested(DEPTH_MAX).as_bytes()));
+        assert!(is_too_deep(nested(DEPTH_MAX + 1).as_bytes()));
+        assert!(!is_too_deep(format!("[{}[]]", "[],".repeat(100)).as_bytes()));
+        assert!(!is_too_deep(format!(r#"["\"{}"]"#, nested(100)).as_bytes()));
+    }
 }

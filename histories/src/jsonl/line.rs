@@ -15,7 +15,7 @@ use crate::event::{Attempt, Event, Outcome, Process, What};
 use crate::fault::FaultEvent;
 use crate::json_numbers::quoted_as_written;
 use crate::jsonl::{read, shapes};
-use crate::limits::{Limit, has_too_many_elements};
+use crate::limits::{Limit, has_too_many_elements, is_too_deep};
 use crate::operation::Operation;
 use crate::order::{self, EventOrder};
 
@@ -38,6 +38,9 @@ pub(super) fn event(line: &[u8], order: &mut EventOrder) -> Result<Event, LineEr
         let reason = quoted_as_written(&error.to_string(), line);
         LineError::Unparsable(reason.split(" at line ").next().unwrap_or_default().to_owned())
     })?;
+    if is_too_deep(line) {
+        return Err(LineError::Malformed(MalformedReason::Shape(Limit::Depth.to_string())));
+    }
     to_event(parsed, order).map_err(LineError::Malformed)
 }
 

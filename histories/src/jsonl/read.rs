@@ -17,7 +17,7 @@ use crate::error::{MalformedReason, ReadError};
 use crate::event::{Event, Header};
 use crate::jsonl::line::{self, LineError};
 use crate::jsonl::{FORMAT, VERSION, segments};
-use crate::limits::{EVENT_BYTES_MAX, Limit, has_too_many_elements};
+use crate::limits::{EVENT_BYTES_MAX, Limit, has_too_many_elements, is_too_deep};
 use crate::order::EventOrder;
 
 /// Reads one history.
@@ -187,6 +187,9 @@ pub(super) fn parse_header(line: &[u8]) -> Result<Header, ReadError> {
     let foreign = |reason: &str| ReadError::Foreign { reason: reason.to_owned() };
     if has_too_many_elements(line) {
         return Err(Limit::Elements.at(1));
+    }
+    if is_too_deep(line) {
+        return Err(Limit::Depth.at(1));
     }
     let Ok(mut fields) = serde_json::from_slice::<Map<String, Json>>(line) else {
         return Err(foreign("the first line is not a JSON object"));
