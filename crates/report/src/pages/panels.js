@@ -261,7 +261,8 @@ const Panels = (() => {
         heads[index].style.paddingLeft = "4px";
         y += Math.max(heads[index].offsetHeight, panel.headHeight || 0) + 6 + (index === 0 && (options.marked || marks.length) ? 14 : 0);
         const height = heightOf(panel);
-        const grid = { left: leftEdge, right: rightEdge, top: y, height };
+        /* A panel must not shrink to fit its labels, because all share one time axis. */
+        const grid = { left: leftEdge, right: rightEdge, top: y, height, outerBoundsMode: "none" };
         y += height + 26;
         return grid;
       });
