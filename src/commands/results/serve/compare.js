@@ -24,7 +24,7 @@
   function shared(id, data) {
     const both = there.map(each => each.panels.find(panel => panel.id === id)).filter(Boolean);
     const own = data.panels.find(panel => panel.id === id);
-    const panel = { ...(own || { ...both[0], series: both[0].series && [], segments: both[0].segments && [], note: "nothing changed in this run" }) };
+    const panel = { ...(own || { ...both[0], series: both[0].series && [], segments: both[0].segments && [], note: "not measured in this run, or nothing changed" }) };
     if (panel.lanes) {
       const lanes = [...new Set(both.flatMap(each => each.lanes))].sort(natural);
       panel.segments = (own ? own.segments : []).map(segment => ({ ...segment, lane: lanes.indexOf(own.lanes[segment.lane]) }));

@@ -37,7 +37,9 @@ pub enum State {
     Valid,
     /// Judged: not linearizable.
     Invalid,
-    /// Judged: no response was wrong, but a server crashed or the cluster did not serve in time.
+    /// Judged: no response was wrong, but a server or a client crashed.
+    Crashed,
+    /// Judged: no response was wrong, but the cluster or a client did not serve in time.
     Stuck,
     /// Judged, and not decided, or the run tested too little.
     Unknown,
@@ -98,8 +100,10 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
     let verdict = verdict_head::read(&run.verdict());
     let mut state = state(run, verdict.as_ref());
     let whole = whole_verdict(run, state);
-    if whole.as_ref().is_some_and(|whole| whole.is_stuck) {
-        state = State::Stuck;
+    match whole.as_ref().and_then(|whole| whole.stuck_by) {
+        Some(findings::Severity::Crash) => state = State::Crashed,
+        Some(_) => state = State::Stuck,
+        None => {}
     }
     let torn = tail.is_some_and(|tail| tail.torn) && state != State::Running;
     let (name, began) = id.rsplit_once('/').unwrap_or(("", id));
@@ -171,7 +175,8 @@ fn is_running(run: &RunDirectory) -> bool {
 struct WholeVerdict {
     /// The reason in a few words.
     reason: String,
-    is_stuck: bool,
+    /// The gravest finding of a run that failed without wrong data.
+    stuck_by: Option<findings::Severity>,
 }
 
 /// Reads the verdict of a run that did not pass, unless it is unusually long.
@@ -183,7 +188,8 @@ fn whole_verdict(run: &RunDirectory, state: State) -> Option<WholeVerdict> {
     }
     let verdict = judge::Verdict::read(run).ok().flatten()?;
     let is_stuck = verdict.result() == findings::RunVerdict::Stuck;
-    Some(WholeVerdict { reason: report::in_short_of(&verdict), is_stuck })
+    let stuck_by = if is_stuck { verdict.severity() } else { None };
+    Some(WholeVerdict { reason: report::in_short_of(&verdict), stuck_by })
 }
 
 fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
@@ -237,11 +243,15 @@ mod tests {
     use std::fs::File;
 
     #[test]
-    fn a_run_that_only_crashed_is_listed_as_stuck() {
+    fn a_run_that_only_crashed_is_listed_as_in_its_report() {
         use findings::{Finding, Kind};
         let place = tempfile::tempdir().expect("a directory");
         let run = RunDirectory::at(place.path().to_owned());
-        for (kind, state) in [(Kind::Crash, State::Stuck), (Kind::OldValue, State::Invalid)] {
+        for (kind, state) in [
+            (Kind::Crash, State::Crashed),
+            (Kind::Stall, State::Stuck),
+            (Kind::OldValue, State::Invalid),
+        ] {
             let mut verdict = judge::Verdict::of_findings(vec![Finding::new(kind, "a", "b")]);
             verdict.write(&run.verdict(), judge::KeysListed::All).expect("written");
             assert_eq!(read(&run, "test/x").state, state);

@@ -4,9 +4,9 @@
 (() => {
   const EVERY_MS = 2000;
   const byId = id => document.getElementById(id);
-  const WORDS = { valid: "VALID", invalid: "INVALID", stuck: "STUCK", unknown: "UNKNOWN", refused: "REFUSED", running: "running", unjudged: "no verdict" };
-  const CLASSES = { valid: "valid", invalid: "invalid", stuck: "invalid", refused: "invalid", unknown: "unknown", running: "running", unjudged: "unknown" };
-  const WORST_FIRST = ["invalid", "stuck", "refused", "unjudged", "unknown", "running", "valid"];
+  const WORDS = { valid: "VALID", invalid: "INVALID", crashed: "CRASHED", stuck: "STUCK", unknown: "UNKNOWN", refused: "REFUSED", running: "running", unjudged: "no verdict" };
+  const CLASSES = { valid: "valid", invalid: "invalid", crashed: "invalid", stuck: "invalid", refused: "invalid", unknown: "unknown", running: "running", unjudged: "unknown" };
+  const WORST_FIRST = ["invalid", "crashed", "stuck", "refused", "unjudged", "unknown", "running", "valid"];
   const path = id => id.split("/").map(encodeURIComponent).join("/");
   const COLUMNS = [
     { id: "state", title: "Verdict", order: row => WORST_FIRST.indexOf(row.state) },
@@ -97,7 +97,8 @@
     const words = view.words.toLowerCase().split(/\s+/).filter(Boolean), states = view.state.split(" ").filter(Boolean);
     const matches = run => {
       const text = [run.id, run.target, run.workload, run.nemesis, run.seed, run.reason, run.says, WORDS[run.state]].join(" ").toLowerCase();
-      return words.every(word => text.includes(word)) && (!states.length || states.includes(run.state));
+      /* A verdict's name means that verdict, so "valid" does not find INVALID. */
+      return words.every(word => Object.hasOwn(WORDS, word) ? run.state === word : text.includes(word)) && (!states.length || states.includes(run.state));
     };
     const { order } = COLUMNS.find(column => column.id === view.by) || COLUMNS[3];
     const sorted = rows.filter(matches).map((run, index) => [order(run), index, run]);

@@ -27,7 +27,7 @@ pub fn list(root: &Path) -> String {
                     placeholder="name, target, fault, seed"; }
                 label { "Verdict " select id="state" {
                     option value="" { "all" }
-                    @for it in ["invalid", "stuck", "unknown", "valid", "running"] { option value=(it) { (it) } }
+                    @for it in ["invalid", "crashed", "stuck", "unknown", "valid", "running"] { option value=(it) { (it) } }
                     option value="unjudged refused" { "without a verdict" }
                 } }
                 button type="button" id="compare" disabled { "Compare two" }
