@@ -106,6 +106,9 @@ pub struct BrokenRule {
 pub struct WrongTransaction {
     /// The index of the event that invoked it.
     pub operation: u64,
+    /// The key on which it broke the rule, unless the rule is about timestamps.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub key: Option<Text>,
     /// The statement of the rule.
     pub statement: String,
     /// Another transaction whose response may be the wrong one instead.

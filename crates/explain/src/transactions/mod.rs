@@ -83,7 +83,7 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     it.protocol.further = further.collect();
     it.protocol.rule = breach.map(|it| account.rule(it));
     let marked = breach.into_iter().chain(behind.into_iter().flatten()).chain(&breaches);
-    it.protocol.wrong_transactions = wrong_transactions(log, marked);
+    it.protocol.wrong_transactions = wrong_transactions(log, versions, marked);
     add_fate_of_write(scene, versions, &account, (key, breach), &mut it);
     it.protocol.timestamps = account.timestamps;
     cause::add(scene, versions, &mut it, breach, &breaches);
@@ -208,11 +208,13 @@ fn steps(
 
 fn wrong_transactions<'a>(
     log: &TransactionLog,
+    versions: &Versions<'_>,
     breaches: impl Iterator<Item = &'a Breach>,
 ) -> Vec<WrongTransaction> {
     let mut seen = BTreeSet::new();
     let all = breaches.filter(|it| seen.insert(it.wrong)).map(|it| WrongTransaction {
         operation: log.all[it.wrong].event,
+        key: it.key.map(|key| Text(versions.keys[key].name.to_vec())),
         statement: it.rule.words()[1].into(),
         or: it.alternative().map(|it| log.all[it].event),
     });

@@ -11,7 +11,7 @@ use checker::{
     trace::{Access, Blame, KeyTrace, State, Transition},
 };
 use explain::timeline::{Operation, Outcome, Timeline};
-use histories::import::INITIAL_CLIENT;
+use histories::{Key, import::INITIAL_CLIENT};
 use judge::Verdict;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -24,6 +24,7 @@ pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
     for (place, request, response) in read.notes.drain(..) {
         filling.tables.notes.push(&(filling.ranks[place], request, response));
     }
+    filling.add_missed_by_transactions(&mut read.touches);
     let mut misses = misses(judged);
     for (trace, order) in read.history.ordered_traces(&judged.checked.keys) {
         if filling.tables.accesses > ACCESSES_MAX && trace.first_wrong().is_none() {
@@ -132,6 +133,32 @@ impl<'a> Filling<'a> {
         }
     }
 
+    /// Gives a transaction a read of its wrong key if its scan missed that key, and so has none.
+    fn add_missed_by_transactions(&self, touches: &mut BTreeMap<Key, Vec<(usize, Touch)>>) {
+        let mut missed: BTreeMap<usize, &Key> = BTreeMap::new();
+        for (event, key) in &self.blamed {
+            if let (Ok(place), Some(key)) = (self.events.binary_search(event), key) {
+                missed.insert(place, key);
+            }
+        }
+        let mut scans = BTreeMap::new();
+        for (key, of_key) in &*touches {
+            for (place, touch) in of_key {
+                if missed.get(place) == Some(&key) {
+                    missed.remove(place);
+                } else if touch.step.1 == "scan" && missed.contains_key(place) {
+                    scans.insert(*place, touch.step);
+                }
+            }
+        }
+        for (place, key) in missed {
+            if let Some(&step) = scans.get(&place) {
+                let touch = Touch { step, found: Some(Content::Absent), wrote: None, last: None };
+                touches.entry(key.clone()).or_default().push((place, touch));
+            }
+        }
+    }
+
     /// Adds the touches that the key's trace did not have. A value's only writer is its source.
     fn end_key(
         &mut self,
@@ -233,16 +260,16 @@ fn blamed(judged: &Verdict) -> BTreeMap<u64, Option<Vec<u8>>> {
     let anomalies = checked.transactions.iter().flat_map(|it| &it.anomalies);
     let proven = || failures.iter().flat_map(|it| &it.protocol.wrong_transactions);
     let guessed = anomalies.filter_map(|it| it.counterexample.about);
-    let observers =
-        proven().map(|it| it.operation).chain(guessed.filter(|_| proven().next().is_none()));
+    let observers = guessed.filter(|_| proven().next().is_none());
     let whole = observers.chain(checked.contradictions.iter().map(|it| it.event));
+    let on_keys = proven().map(|wrong| (wrong.operation, wrong.key.clone().map(|key| key.0)));
     let examples = failures.iter().filter_map(|it| {
         let key = it.key.as_ref().filter(|_| !it.is_of_transactions());
         Some((it.wrong()?.operation, key.map(|key| key.0.clone())))
     });
     let marked =
         failures.iter().flat_map(|it| &it.marked).map(|it| (it.operation, Some(it.key.0.clone())));
-    whole.map(|event| (event, None)).chain(marked).chain(examples).collect()
+    whole.map(|event| (event, None)).chain(marked).chain(examples).chain(on_keys).collect()
 }
 
 fn code(state: State) -> i64 {

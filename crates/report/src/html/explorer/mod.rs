@@ -63,8 +63,10 @@ fn failures(judged: &Verdict) -> Vec<Value> {
                 "isCause": it.is_trigger })
         });
         let rules = it.protocol.wrong_transactions.iter();
-        let rules =
-            rules.map(|it| json!({ "event": it.operation, "or": it.or, "text": it.statement }));
+        let rules = rules.map(|wrong| {
+            let key = wrong.key.as_ref().map(|key| words::key(&key.0));
+            json!({ "event": wrong.operation, "or": wrong.or, "key": key, "text": wrong.statement })
+        });
         let timestamps = it.protocol.timestamps.named().map(|it| json!([it.value, it.name]));
         json!({ "headline": it.headline, "at": it.at_ns, "example": example,
             "since": it.since_ns.filter(|_| !it.is_of_responses()), "until": it.until_ns.or(it.at_ns),

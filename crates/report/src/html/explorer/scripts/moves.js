@@ -52,20 +52,26 @@ export function zoomed(scene, fixed, factor) {
 const stepTo = (scene, access = -1) => (access < 0 ? null : scene.toAccess(access));
 
 /**
- * Goes through the wrong responses of all keys, or else the failures.
+ * Goes through the wrong responses of all keys, and the failures without one, such as crashes.
  * @param {Scene} scene @param {number} by
  */
 function nextViolation(scene, by) {
   const { run, access, at } = scene;
-  if (run.violations.length === 0) {
-    const times = run.head.failures.flatMap(it => it.at ?? []).filter(it => (it - at) * by > 0);
-    return times.length > 0 ? scene.toTime(by > 0 ? Math.min(...times) : Math.max(...times)) : null;
-  }
   const passed = partition(run.violations, it => {
     const order = access < 0 ? run.finish(run.op[it]) - at || 1 : run.byResponse(it, access);
     return by > 0 ? order <= 0 : order < 0;
   });
-  const view = stepTo(scene, run.violations[by > 0 ? passed : passed - 1]);
+  const response = run.violations[by > 0 ? passed : passed - 1];
+
+  const now = access >= 0 && run.isWrong(access) ? run.finish(run.op[access]) : at;
+  const limit = response === undefined ? by * Infinity : run.finish(run.op[response]);
+  const times = run.head.failures
+    .filter(failure => failure.wrong === null || run.violations.length === 0)
+    .flatMap(failure => failure.at ?? [])
+    .filter(time => (time - now) * by > 0 && (limit - time) * by > 0);
+  if (times.length > 0) return scene.toTime(by > 0 ? Math.min(...times) : Math.max(...times));
+
+  const view = stepTo(scene, response);
   return view && { ...view, ...NO_WINDOW };
 }
 

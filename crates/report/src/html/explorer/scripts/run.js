@@ -38,7 +38,7 @@ export class Run {
     this.wrongs = new Map(head.wrongs.map(it => [it.access, it]));
     const rules = head.failures.flatMap(it => it.rules);
     const mirrored = rules.flatMap(it =>
-      it.or === null ? [] : { ...it, event: it.or, or: it.event },
+      it.or === null ? [] : { ...it, event: it.or, or: it.event, key: null },
     );
     /** The rule that each transaction broke, or may have, by its event. */
     this.rules = new Map([...mirrored, ...rules].map(it => [it.event, it]));
@@ -123,7 +123,7 @@ export class Run {
     const anomaly = this.head.anomalies.find(it => it.operations.includes(event));
     const edges = anomaly?.edges.filter(it => anomaly.operations[it.from - 1] === event) ?? [];
     const all = this.accessesOf(op);
-    return [failure, ...edges]
+    return [this.rules.get(event), failure, ...edges]
       .flatMap(cited => all.filter(it => this.keyOf(it) === cited?.key))
       .at(0);
   }
@@ -154,7 +154,9 @@ export class Run {
   markOf(access) {
     const wrong = this.wrongs.get(access);
     if (wrong?.otherSide?.length || wrong?.isUndecided) return "? ";
-    if (typeof this.rules.get(this.event[this.op[access]])?.or === "number") return "? ";
+    const rule = this.rules.get(this.event[this.op[access]]);
+    const isOnKey = rule?.key === null || rule?.key === this.keyOf(access);
+    if (isOnKey && typeof rule?.or === "number") return "? ";
     return this.isWrong(access) ? "✗ " : "";
   }
 

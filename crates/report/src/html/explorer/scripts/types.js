@@ -24,7 +24,7 @@
  * @typedef {{headline: string, at: ?number, key: ?string, wrong: ?number,
  *   since: ?number, until: ?number, region: ?number, note: ?string,
  *   example: number[], events: {at: number, id: string, text: string, isCause: boolean}[],
- *   feed: string[], rules: {event: number, or: ?number, text: string}[],
+ *   feed: string[], rules: {event: number, or: ?number, key: ?string, text: string}[],
  *   timestamps: [value: string, name: string][]}} Failure
  * @typedef {{title: string, sentence: string, operations: number[],
  *   edges: {from: number, to: number, label: string, key: ?string}[]}} Anomaly
