@@ -123,6 +123,19 @@ fn several_pds_and_files_suffer_their_faults_and_keep_their_promises() {
 }
 
 #[test]
+fn the_late_messages_of_a_healthy_network_are_no_effect_of_a_fault() {
+    let place = Place::new();
+    for (lost_per_mille, exit_code) in [(0, 2), (100, 0)] {
+        let with = json!({ "lost-per-mille": lost_per_mille, "twice-per-mille": 0,
+            "late-per-mille": 500, "late-ms-max": 0 });
+        let faults = json!([{ "begin-ms": 1000, "fault": "lose-messages", "length-ms": 3000, "with": with }]);
+        let flags = "--nemesis kill-one --time 6 --stores 3 --workload register --rate 50 --seed 1";
+        place.plan(flags, &faults);
+        place.expect("simulate plan.json", exit_code);
+    }
+}
+
+#[test]
 fn a_plan_is_simulated_again_from_its_run_directory() {
     let dir = tempfile::tempdir().expect("a directory");
     let arguments: Vec<&str> = PLAN.iter().copied().chain(["13"]).collect();
