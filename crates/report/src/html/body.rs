@@ -26,7 +26,7 @@ use judge::{
     measurements::{fault_effect::FaultJudged, traffic::OutcomeCounts},
     verdict::service::worst_gap,
 };
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use text::words::count;
 
 /// The maximal number of rows shown of a table.
@@ -55,7 +55,7 @@ pub struct PageContent<'a> {
 }
 
 /// Returns the page's body.
-pub fn body(page: &PageContent<'_>) -> Markup {
+pub fn body(page: &PageContent<'_>) -> Html {
     let judged = page.judged;
     let findings = html! {
         @if let Some(it) = &judged.interleavings { (super::episodes::html(it)) }
@@ -70,9 +70,9 @@ pub fn body(page: &PageContent<'_>) -> Markup {
         ("goals", "Goals", goals),
         ("settings", "Settings", html! { (tried(page)) (files(page.files)) }),
     ];
-    tabs.retain(|it| !it.2.0.is_empty());
+    tabs.retain(|(_, _, content)| !content.clone().into_string().is_empty());
     html! {
-        style { (PreEscaped(include_str!("report.css"))) }
+        style { (Html::from_already_escaped_const(include_str!("report.css"))) }
         main.report {
             (parts::header(page.title, &html! {
                 "jepsen-tikv report"
@@ -87,7 +87,7 @@ pub fn body(page: &PageContent<'_>) -> Markup {
     }
 }
 
-fn history(page: &PageContent<'_>) -> Markup {
+fn history(page: &PageContent<'_>) -> Html {
     html! {
         h2.hidden { "Explorer" }
         @if let Some(sentence) = page.excerpt {
@@ -103,7 +103,7 @@ fn history(page: &PageContent<'_>) -> Markup {
     }
 }
 
-fn charts(page: &PageContent<'_>) -> Markup {
+fn charts(page: &PageContent<'_>) -> Html {
     html! {
         h2.hidden id="over-time" { "Over time" }
         p.dim {
@@ -121,7 +121,7 @@ fn charts(page: &PageContent<'_>) -> Markup {
     }
 }
 
-fn faults_and_errors(page: &PageContent<'_>) -> Markup {
+fn faults_and_errors(page: &PageContent<'_>) -> Html {
     let experiment = &page.judged.scenario;
     html! {
         (faults(page.judged))
@@ -136,7 +136,7 @@ fn faults_and_errors(page: &PageContent<'_>) -> Markup {
     }
 }
 
-fn files(names: &[String]) -> Markup {
+fn files(names: &[String]) -> Html {
     html! { @if !names.is_empty() { section #run-files {
         h2 { "Files of this run" }
         ul.edges { @for file in names { li { a href=(file) { (file) } } } }
@@ -154,7 +154,7 @@ pub fn without_links_to_files(report: &str) -> String {
     kept.map_or_else(|| report.to_owned(), |kept| kept.concat())
 }
 
-fn verdict(page: &PageContent<'_>) -> Markup {
+fn verdict(page: &PageContent<'_>) -> Html {
     let judged = page.judged;
     let class = judged.validity.to_string();
     let around = RunContext { repeat: page.repeat.map(str::to_owned), ..RunContext::default() };
@@ -203,7 +203,7 @@ fn needs_summary(judged: &Verdict) -> bool {
     }
 }
 
-fn tried(page: &PageContent<'_>) -> Markup {
+fn tried(page: &PageContent<'_>) -> Html {
     let header = &page.facts.header.fields;
     let text = |name: &str| match header.get(name) {
         Some(serde_json::Value::String(text)) => text.clone(),
@@ -274,7 +274,7 @@ fn tried(page: &PageContent<'_>) -> Markup {
 /// The maximal number of kinds of errors shown.
 const ERRORS_MAX: usize = 40;
 
-fn faults(judged: &Verdict) -> Markup {
+fn faults(judged: &Verdict) -> Html {
     let faults = &judged.faults;
     if faults.is_empty() {
         return html! { h2 { "Faults" } p { "None." } };
@@ -316,7 +316,7 @@ fn fault_row(judged: &Verdict, fault: &FaultJudged) -> Vec<String> {
     ]
 }
 
-fn errors(errors: &[(&ErrorKind, u64)]) -> Markup {
+fn errors(errors: &[(&ErrorKind, u64)]) -> Html {
     if errors.is_empty() {
         return html! { h2 { "Errors" } p { "None." } };
     }

@@ -3,10 +3,10 @@
 use crate::pages::parts::{self, TableColumn::Prose};
 use findings::{Coverage, Severity, Status, Topic, excuse::Effect};
 use judge::Verdict;
-use maud::{Markup, html};
+use maud::{Html, html};
 use text::words::count;
 
-pub(super) fn html(judged: &Verdict) -> Markup {
+pub(super) fn html(judged: &Verdict) -> Html {
     let has_untested_bound =
         judged.requests.iter().any(|it| (it.topic, it.result) == (Topic::Bound, Status::NotTested));
     let row = |it: &Coverage| {
@@ -35,7 +35,7 @@ pub(super) fn html(judged: &Verdict) -> Markup {
 }
 
 /// The table of the findings that count for less, each with its evidence.
-fn excuses(judged: &Verdict) -> Markup {
+fn excuses(judged: &Verdict) -> Html {
     let mut rows = Vec::new();
     for finding in judged.findings.iter().chain(&judged.excused) {
         for excuse in &finding.excuses {

@@ -2,9 +2,9 @@
 
 use crate::terminal::interleavings::regions;
 use judge::verdict::Interleavings;
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn html(interleavings: &Interleavings) -> Markup {
+pub fn html(interleavings: &Interleavings) -> Html {
     html! { @for (episode, finding) in (1_usize..).zip(&interleavings.findings) {
         h2 { (finding.number) ". " (finding.symptom) " (" (finding.severity_name()) ")" }
         p { (finding.sentence) ". Violated: " (finding.guarantee) "." }

@@ -10,7 +10,7 @@ use explain::{
     words::{moment, repetition},
 };
 use judge::Verdict;
-use maud::{Markup, html};
+use maud::{Html, html};
 use text::words::counted;
 
 /// The number of failures that are shown.
@@ -28,7 +28,7 @@ fn has_evidence(it: &Explanation) -> bool {
 }
 
 /// What went wrong first, and why.
-pub fn first(judged: &Verdict) -> Markup {
+pub fn first(judged: &Verdict) -> Html {
     let episode = judged.interleavings.as_ref().and_then(|it| it.findings.first());
     html! {
         @if let Some(it) = episode { p { b { "Finding " (it.number) ": " } (it.sentence) "." } }
@@ -37,7 +37,7 @@ pub fn first(judged: &Verdict) -> Markup {
 }
 
 /// The other failures with an example or events, each in a fold.
-pub fn others(judged: &Verdict) -> Markup {
+pub fn others(judged: &Verdict) -> Html {
     let all = judged.explained();
     let others = all.iter().skip(replace_summary(judged).into()).take(SHOWN_MAX);
     html! { @for it in others.filter(|it| has_evidence(it)) {
@@ -45,7 +45,7 @@ pub fn others(judged: &Verdict) -> Markup {
     } }
 }
 
-fn gist(it: &Explanation) -> Markup {
+fn gist(it: &Explanation) -> Html {
     html! { div.failure {
         @if !it.headline.contains(&it.sentence) { p { b { "What went wrong: " } (it.sentence) "." } }
         @if !it.conclusion.is_empty() { p {
@@ -56,7 +56,7 @@ fn gist(it: &Explanation) -> Markup {
 }
 
 /// The example and the events of a failure.
-pub fn failure(judged: &Verdict, it: &Explanation) -> Markup {
+pub fn failure(judged: &Verdict, it: &Explanation) -> Html {
     let key = it.key.as_ref().map(|key| super::explorer::key_name(&key.0));
     let linked = Linked {
         key: key.as_deref().filter(|_| !it.is_of_transactions()),
@@ -93,7 +93,7 @@ fn capitalized(label: &str) -> String {
     label[..1].to_uppercase() + &label[1..]
 }
 
-fn region_changes(it: &Explanation, linked: &Linked<'_>) -> Markup {
+fn region_changes(it: &Explanation, linked: &Linked<'_>) -> Html {
     html! { details open[it.region_changes.len() <= UNFOLDED_MAX] {
         summary { "Splits and merges of the key's region" }
         ol { @for change in &it.region_changes { li {
@@ -122,7 +122,7 @@ impl Linked<'_> {
         link::in_run(self.judged, &[key.as_slice(), fields].concat())
     }
 
-    fn step(&self, it: &Step, mark: Option<char>) -> Markup {
+    fn step(&self, it: &Step, mark: Option<char>) -> Html {
         html! { li.marked[mark.is_some()] {
             @if self.judged.has_clock() && it.client.is_some() { span { (self.times.span(it)) " " } }
             span { @if let Some(client) = it.client { "client " (client) " " } @else { "initially " } }
@@ -135,13 +135,13 @@ impl Linked<'_> {
         } }
     }
 
-    fn log_line(&self, log: &LogRef, at_ns: u64) -> Markup {
+    fn log_line(&self, log: &LogRef, at_ns: u64) -> Html {
         let place = format!("{}:{}", log.file, log.line);
         let url = self.url(&[("event", place.clone()), ("at", link::seconds(at_ns))]);
         html! { a.jump href=(url) { code { (place) } } }
     }
 
-    fn event(&self, it: &Happening) -> Markup {
+    fn event(&self, it: &Happening) -> Html {
         let line = it.log.as_ref().map(|log| format!("{}:{}", log.file, log.line));
         let at =
             if self.judged.has_clock() { link::seconds(it.at_ns) } else { it.at_ns.to_string() };

@@ -3,7 +3,7 @@
 use crate::pages::parts::{self, TableColumn};
 use judge::Verdict;
 use liveness::{FaultService, FaultTimes, Liveness};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::seconds;
 
@@ -20,7 +20,7 @@ const SHORTEST_MS: f64 = 100.0;
 /// The name of each fault, by its number, with the id of its store.
 type Names = BTreeMap<u64, String>;
 
-pub fn html(it: &Liveness, judged: &Verdict) -> Markup {
+pub fn html(it: &Liveness, judged: &Verdict) -> Html {
     let ended_ns = judged.ended_ns.unwrap_or_default();
     let seen = judged.faults.iter().map(|fault| &fault.seen);
     let names = &seen.map(|seen| (seen.fault, seen.shown_name())).collect();
@@ -39,7 +39,7 @@ pub fn html(it: &Liveness, judged: &Verdict) -> Markup {
     } (service(&it.service, names)) }
 }
 
-fn service(faults: &[FaultService], names: &Names) -> Markup {
+fn service(faults: &[FaultService], names: &Names) -> Html {
     let columns = ["Fault", "Successes per second", "p99 latency", "Peak memory (MiB)"]
         .map(TableColumn::Prose);
     let row = |it: &FaultService| {
@@ -61,7 +61,7 @@ fn plot(
     points: &[(&FaultTimes, u64, Option<u64>)],
     names: &Names,
     ended_ns: u64,
-) -> Option<Markup> {
+) -> Option<Html> {
     let bounds: BTreeSet<u64> = points.iter().filter_map(|it| it.2).collect();
     let longest_ms = points.iter().map(|it| it.1).chain(bounds.last().copied()).max()?.max(1_000);
     let decades = |ms: u64| (ms as f64 / SHORTEST_MS).max(1.0).log10();

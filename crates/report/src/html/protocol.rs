@@ -5,9 +5,9 @@ use crate::{
     terminal::transactions::requests::{COLUMNS, caption, cells},
 };
 use explain::{KeyRequests, Protocol};
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn html(it: &Protocol) -> Markup {
+pub fn html(it: &Protocol) -> Html {
     html! {
         @if let Some((wrong, earlier)) = it.feed.split_last() {
             ol.feed aria-label="The subscription" {
@@ -31,7 +31,7 @@ pub fn html(it: &Protocol) -> Markup {
     }
 }
 
-fn requests(all: &KeyRequests) -> Markup {
+fn requests(all: &KeyRequests) -> Html {
     let rows = html! { @for request in &all.listed {
         @let [time, others @ ..] = cells(request);
         tr class=[request.is_suspect.then_some("drawn")] {

@@ -12,7 +12,7 @@ pub mod serving;
 
 pub use error::PageError;
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -33,7 +33,7 @@ pub struct Page<'a> {
     /// The window's title.
     pub title: &'a str,
     /// The body. Its invisible characters and marks of reading direction are shown as escapes.
-    pub body: &'a Markup,
+    pub body: &'a Html,
     /// True if the page draws panels: the charting library and `panels.js` come before its own
     /// script.
     pub draws: bool,
@@ -59,11 +59,11 @@ impl Page<'_> {
                     meta http-equiv="Content-Security-Policy" content=(POLICY);
                     link rel="icon" href="data:,";
                     title { (visible(self.title)) }
-                    style { (PreEscaped(STYLE)) }
+                    style { (Html::from_already_escaped_const(STYLE)) }
                 }
                 body {
-                    (PreEscaped(visible(&self.body.0)))
-                    @for script in scripts { script { (PreEscaped(script)) } }
+                    (Html::from_already_escaped(visible(&self.body.clone().into_string()).into_owned()))
+                    @for script in scripts { script { (Html::from_already_escaped(script.to_owned())) } }
                 }
             }
         };

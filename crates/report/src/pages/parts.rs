@@ -3,7 +3,7 @@
 //! In: texts and markup. Out: markup with the classes of `style.css`, the ids that the scripts look
 //! for, and the roles that screen readers need.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// A column of a table, with its name.
 #[derive(Debug, Clone, Copy)]
@@ -26,7 +26,7 @@ impl TableColumn<'_> {
 }
 
 /// Returns a page's title with a line below it, and the button that changes the colours.
-pub fn header(title: &str, below: &Markup) -> Markup {
+pub fn header(title: &str, below: &Html) -> Html {
     html! {
         header.bar {
             div { h1 { (title) } div.dim { (below) } }
@@ -36,22 +36,22 @@ pub fn header(title: &str, below: &Markup) -> Markup {
 }
 
 /// Returns the line that shows the values under the pointer, and the buttons that zoom.
-pub fn cursor(hint: &str) -> Markup {
+pub fn cursor(hint: &str) -> Html {
     html! { div.cursor.bar { output.dim id="cursor" { (hint) } span id="zoom" {} } }
 }
 
 /// Returns a named frame that scrolls sideways, also by keyboard.
-pub fn scrolling(label: &str, content: &Markup) -> Markup {
+pub fn scrolling(label: &str, content: &Html) -> Html {
     html! { div.scroll tabindex="0" role="region" aria-label=(label) { (content) } }
 }
 
 /// Returns the cells that name a table's columns.
-pub fn heads(columns: &[TableColumn<'_>]) -> Markup {
+pub fn heads(columns: &[TableColumn<'_>]) -> Html {
     html! { @for it in columns { th scope="col" class=[it.class()] { (it.name()) } } }
 }
 
 /// Returns a table of these `tr` elements, in a frame that scrolls.
-pub fn table(label: &str, columns: &[TableColumn<'_>], rows: &Markup) -> Markup {
+pub fn table(label: &str, columns: &[TableColumn<'_>], rows: &Html) -> Html {
     scrolling(label, &html! { table { thead { tr { (heads(columns)) } } tbody { (rows) } } })
 }
 
@@ -60,7 +60,7 @@ pub(crate) fn cards(
     label: &str,
     columns: &[TableColumn<'_>],
     rows: impl Iterator<Item = Vec<String>>,
-) -> Markup {
+) -> Html {
     // Screen readers see cards as a table only because of the explicit roles.
     let table = html! {
         table.cards role="table" {

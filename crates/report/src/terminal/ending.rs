@@ -60,7 +60,7 @@ pub fn finding_lines(finding: &episodes::FindingReport, form: Form) -> Vec<Strin
 }
 
 /// Returns the ending as HTML: the reason behind the verdict's word, and the rows below it.
-pub fn html(judged: &Verdict, around: &RunContext) -> (String, maud::Markup) {
+pub fn html(judged: &Verdict, around: &RunContext) -> (String, maud::Html) {
     // A page has no columns of letters to align a table with.
     let mut rows =
         rows(judged, around, Rooms { drawing: DRAWING_ON_PAGE, columns: 0 }, Extent::of(judged));
@@ -69,7 +69,7 @@ pub fn html(judged: &Verdict, around: &RunContext) -> (String, maud::Markup) {
 }
 
 /// Returns all measurements of a run as HTML, including those that its summary leaves out.
-pub(crate) fn measurements_html(judged: &Verdict) -> maud::Markup {
+pub(crate) fn measurements_html(judged: &Verdict) -> maud::Html {
     let mut rows = measurements(judged, 0, Extent::Everything);
     rows.extend(internals::rows(judged, Extent::Everything));
     frame::html(&rows)

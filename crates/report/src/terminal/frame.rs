@@ -5,7 +5,7 @@
 //! control characters are escaped, and colours are used only if they are wanted. It knows nothing
 //! of verdicts.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::io::IsTerminal;
 use text::{escaped, words::wrapped};
 
@@ -207,7 +207,7 @@ fn ends_in_quotes(command: &str) -> bool {
 }
 
 /// Returns rows as a list in HTML: a term for each label, and its rows beside it.
-pub fn html(rows: &[EndingRow]) -> Markup {
+pub fn html(rows: &[EndingRow]) -> Html {
     let are_drawn = |a: &EndingRow, b: &EndingRow| a.kind == Kind::Drawn && b.kind == Kind::Drawn;
     html! {
         dl.ending { @for labelled in rows.chunk_by(|_, next| next.label.is_empty()) {
@@ -220,7 +220,7 @@ pub fn html(rows: &[EndingRow]) -> Markup {
 }
 
 /// Returns a row, or the lines of one drawing, as HTML.
-fn block(rows: &[EndingRow]) -> Markup {
+fn block(rows: &[EndingRow]) -> Html {
     let lines = rows.iter().map(|row| row.text.replace(JOINT, " ")).collect::<Vec<_>>().join("\n");
     match rows[0].kind {
         Kind::Prose => html! { p { (lines) } },

@@ -11,7 +11,7 @@ use crate::{
 };
 use findings::{Finding, Requested, Status, Topic};
 use judge::{RunVerdict, Verdict, checks::requests::REQUESTS};
-use maud::{Markup, html};
+use maud::{Html, html};
 use text::words::listed;
 
 /// The most names in a row, and the most reasons, unless everything is shown.
@@ -156,7 +156,7 @@ pub(crate) fn shortfall(judged: &Verdict) -> Option<(String, &'static str)> {
 }
 
 /// Returns the table of all requests, the worst first.
-pub(crate) fn html(judged: &Verdict) -> Markup {
+pub(crate) fn html(judged: &Verdict) -> Html {
     let mut all = Vec::from_iter(&judged.requests);
     all.sort_by_key(|it| it.result);
     let row = |it: &Requested| {

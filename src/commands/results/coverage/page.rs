@@ -5,7 +5,7 @@ use super::{
     tables::{self, NEVER, Table},
 };
 use judge::coverage::{OperationFate, RegionState, VictimRole};
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::pages::{Page, THEME_ONLY, parts};
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ pub fn html(shown: &Shown) -> String {
     Page { title: "Coverage", body: &body, draws: false, script: THEME_ONLY, data: None }.html()
 }
 
-fn table(table: &Table, label: &str) -> Markup {
+fn table(table: &Table, label: &str) -> Html {
     let class = |column: usize, text: &str| {
         (column >= table.text_columns).then_some(if text == NEVER { "n word-unknown" } else { "n" })
     };
@@ -55,7 +55,7 @@ fn table(table: &Table, label: &str) -> Markup {
 }
 
 /// The meaning of every word in the tables.
-fn legend() -> Markup {
+fn legend() -> Html {
     let victims = VictimRole::ALL.iter().map(|it| (it.name(), it.description()));
     let regions = RegionState::ALL.iter().map(|it| (it.name(), it.description()));
     let fates = OperationFate::ALL.iter().map(|it| (it.name(), it.description()));

@@ -6,13 +6,13 @@ use crate::nightly::{
     markdown,
     summary::Summary,
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::path::Path;
 
 /// The files beside an archive, by their extensions.
 const FILES: [(&str, &str); 3] = [("html", "explorer"), ("md", "bug report"), ("zip", "archive")];
 
-pub fn all(summary: &Summary, places: &Places<'_>) -> Markup {
+pub fn all(summary: &Summary, places: &Places<'_>) -> Html {
     let (known, others): (Vec<_>, Vec<_>) = summary.bugs.iter().partition(|it| it.found.known);
     html! {
         h2 { "Bugs" }
@@ -27,7 +27,7 @@ pub fn all(summary: &Summary, places: &Places<'_>) -> Markup {
     }
 }
 
-fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Markup {
+fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Html {
     let own_folder = places.in_commands(&summary.name);
     let card = Card::of(bug, summary, &own_folder);
     let class = match bug.state {
@@ -77,7 +77,7 @@ fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Markup {
     }
 }
 
-fn files(places: &Places<'_>, night: &str, archive: &str) -> Markup {
+fn files(places: &Places<'_>, night: &str, archive: &str) -> Html {
     let link =
         |extension| places.link(night, Path::new(archive).with_extension(extension).to_str()?);
     html! {

@@ -5,7 +5,7 @@ use crate::{
     ledger::{Record, Role, RunOutcome},
     nightly::{earlier::PastNight, summary::Summary},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::pages::parts::{self, TableColumn};
 use std::{cmp::Reverse, collections::BTreeMap};
 use text::words::counted;
@@ -57,7 +57,7 @@ fn mark(outcome: RunOutcome) -> (&'static str, &'static str) {
     }
 }
 
-pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Markup {
+pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Html {
     let axes = shown.last().map(|night| night.settings.axes()).into_iter().flatten().enumerate();
     let is_constant = |(axis, (_, values)): (usize, (_, &[String]))| {
         values.len() == 1 && shown.iter().all(|night| night.settings.axes()[axis].1 == values)
@@ -119,7 +119,7 @@ pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Markup {
     }
 }
 
-pub fn untested(summary: &Summary, nights: &[&PastNight]) -> Markup {
+pub fn untested(summary: &Summary, nights: &[&PastNight]) -> Html {
     let is_due = |it: &&crate::ledger::Skipped| it.step.is_new_test() && !it.reason.is_impossible();
     let skipped = summary.skipped.iter().filter(is_due).map(|it| &*it.label);
     let undecided = summary.undecided().filter(|it| it.step.is_new_test() && !it.step.is_round());

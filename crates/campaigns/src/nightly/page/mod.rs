@@ -19,7 +19,7 @@ use super::{
     summary::{self, Summary},
 };
 use crate::{CampaignError, ledger::RunOutcome};
-use maud::{Markup, html};
+use maud::{Html, html};
 use places::Places;
 pub use places::Reader;
 use report::pages::{Page, THEME_ONLY, parts};
@@ -52,7 +52,7 @@ pub fn html(summary: &Summary, past: &[PastNight], folder: &Path, reader: Reader
     Page { title: &title, body: &body, draws: false, script: THEME_ONLY, data: None }.html()
 }
 
-fn verdict(summary: &Summary) -> Markup {
+fn verdict(summary: &Summary) -> Html {
     let (class, word) = match summary.outcome {
         RunOutcome::Valid | RunOutcome::Known => ("valid", "Passed"),
         RunOutcome::Invalid => ("invalid", "Failed"),
@@ -77,7 +77,7 @@ fn verdict(summary: &Summary) -> Markup {
     }
 }
 
-fn warnings(summary: &Summary) -> Markup {
+fn warnings(summary: &Summary) -> Html {
     let all = summary.warnings(Path::new("")).0;
     html! { @if !all.is_empty() { section {
         h2 { "Warnings" }

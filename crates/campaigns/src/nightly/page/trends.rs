@@ -1,7 +1,7 @@
 //! The times to failover and to recovery, night by night.
 
 use crate::nightly::{earlier::PastNight, summary::Trend};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const WIDTH: f64 = 560.0;
 const HEIGHT: f64 = 120.0;
@@ -18,7 +18,7 @@ struct Point<'a> {
     ms: [u64; 2],
 }
 
-pub fn all(nights: &[&PastNight]) -> Markup {
+pub fn all(nights: &[&PastNight]) -> Html {
     let trends: Vec<_> =
         nights.iter().map(|it| Trend::of(&it.began, it.outcome, &it.rows)).collect();
     let points = |of: fn(&Trend) -> Option<(u64, u64)>| -> Vec<Point<'_>> {
@@ -37,7 +37,7 @@ pub fn all(nights: &[&PastNight]) -> Markup {
     }
 }
 
-fn chart(title: &str, points: &[Point<'_>]) -> Markup {
+fn chart(title: &str, points: &[Point<'_>]) -> Html {
     let (Some(first), Some(last)) = (points.first(), points.last()) else {
         return html! { section { h3 { (title) } p.dim { "No recent night has measured it." } } };
     };

@@ -1,7 +1,7 @@
 //! The explorer's controls and empty panes, and the script that fills them.
 
 use judge::Verdict;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The modules, each after those whose constants it needs at once.
 const MODULES: [&str; 22] = [
@@ -55,7 +55,7 @@ pub fn script() -> String {
     format!("\"use strict\";{{\n{}\n}}", lines.join("\n"))
 }
 
-pub fn html(judged: &Verdict) -> Markup {
+pub fn html(judged: &Verdict) -> Html {
     html! {
         noscript { p {
             "The explorer needs JavaScript. " code { "jepsen-tikv report --list" }
@@ -79,7 +79,7 @@ pub fn html(judged: &Verdict) -> Markup {
     }
 }
 
-fn panes() -> Markup {
+fn panes() -> Html {
     html! { div id="panes" {
         div.column {
             div.lanes {
@@ -97,7 +97,7 @@ fn panes() -> Markup {
     } }
 }
 
-fn filters(judged: &Verdict) -> Markup {
+fn filters(judged: &Verdict) -> Html {
     let episodes = judged.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     html! { div.filters {
         @if !episodes.is_empty() {
@@ -120,7 +120,7 @@ fn filters(judged: &Verdict) -> Markup {
     } }
 }
 
-fn buttons() -> Markup {
+fn buttons() -> Html {
     html! { div.moves {
         @for [name, back, forward] in MOVES {
             span.pair {

@@ -7,13 +7,13 @@ use crate::{
     terminal::{frame::JOINT, transactions::tables},
 };
 use judge::measurements::transaction_evidence::{Evidence, Excerpt};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The most transactions in the table.
 const ROWS_MAX: usize = 50;
 
 /// Returns the table of transactions.
-pub fn transactions(evidence: &Evidence, anomaly: usize) -> Markup {
+pub fn transactions(evidence: &Evidence, anomaly: usize) -> Html {
     let more = ["client", "served by"];
     let columns: Vec<_> = tables::TRANSACTION_COLUMNS.into_iter().chain(more).map(Prose).collect();
     let rows = evidence.transactions.iter().take(ROWS_MAX).enumerate().map(|(at, txn)| {
@@ -26,7 +26,7 @@ pub fn transactions(evidence: &Evidence, anomaly: usize) -> Markup {
 }
 
 /// Returns a table for each key that has records. `anomaly` tells their names apart on the page.
-pub fn records(evidence: &Evidence, anomaly: usize) -> Markup {
+pub fn records(evidence: &Evidence, anomaly: usize) -> Html {
     html! { @for excerpt in &evidence.mvcc {
         @let name = format!("MVCC records of {} in anomaly {anomaly}", excerpt.key);
         h3 { "MVCC records of " (tables::caption(excerpt)) }
@@ -37,7 +37,7 @@ pub fn records(evidence: &Evidence, anomaly: usize) -> Markup {
     } }
 }
 
-fn rows(excerpt: &Excerpt) -> Markup {
+fn rows(excerpt: &Excerpt) -> Html {
     html! { @for (gap, row) in tables::with_gaps(excerpt) {
         @if let Some(gap) = gap { tr { td.dim colspan=(tables::RECORD_COLUMNS.len()) { (gap) } } }
         tr class=[(!tables::relations(row).is_empty()).then_some("drawn")] {

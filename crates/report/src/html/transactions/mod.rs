@@ -9,17 +9,17 @@ use judge::{
     Verdict,
     evidence::counterexamples::{edge_label, size_note, title_in},
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The maximal number of anomalies shown.
 const SHOWN_MAX: usize = 5;
 
-pub fn html(judged: &Verdict) -> Markup {
+pub fn html(judged: &Verdict) -> Html {
     let all = judged.checked.transactions.iter().flat_map(TransactionsVerdict::ranked);
     html! { @for (number, it) in (1..=SHOWN_MAX).zip(all) { (anomaly(judged, number, it)) } }
 }
 
-fn anomaly(judged: &Verdict, number: usize, anomaly: &Anomalous) -> Markup {
+fn anomaly(judged: &Verdict, number: usize, anomaly: &Anomalous) -> Html {
     let (found, known) = (&anomaly.counterexample, judged.evidence_for(anomaly));
     let involved = known.map_or(&[][..], |it| &it.transactions);
     let url = |transaction: usize| {

@@ -135,8 +135,8 @@ fn a_page_and_a_list_say_the_same_as_the_terminal() {
     ] {
         let judgement = judgement(name);
         assert_eq!(crate::in_short_of(&judgement), reason, "{name}");
-        let (headline, maud::PreEscaped(html)) =
-            crate::terminal::ending::html(&judgement, &RunContext::default());
+        let (headline, html) = crate::terminal::ending::html(&judgement, &RunContext::default());
+        let html = html.into_string();
         assert_eq!(headline, crate::headline_of(&judgement));
         let terminal =
             summary(&judgement, &RunContext::default(), Form { width: 120, colour: false });
