@@ -18,8 +18,7 @@ fn json(path: &str) -> Value {
     serde_json::from_slice(&text).expect(path)
 }
 
-/// The finding of a bug's published plan on unaltered TiKV. That of `client-go-pipelined-rollback`
-/// was written from client-go's source instead.
+/// The finding of a bug's published plan on unaltered TiKV.
 struct Recording(Value);
 
 impl Recording {

@@ -161,7 +161,7 @@ fn every_report_agrees_with_the_track_record() {
             let mut sentences = versions.lines().flat_map(|line| line.split(". "));
             let was_run = sentences.any(|it| it.contains("TiKV 8.5.7") && !it.contains("not run"));
             let is_unreleased = bug.affected.since == Some("9.0.0");
-            let is_only_read = ["feed-lock-panic", "client-go-pipelined-rollback"].contains(&name);
+            let is_only_read = name == "feed-lock-panic";
             assert_eq!(was_run, !is_only_read && !is_unreleased, "{name}");
             assert!(versions.contains("from source"), "{name}");
             let races = [
