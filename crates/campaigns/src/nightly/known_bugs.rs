@@ -111,6 +111,8 @@ fn upstream_fixes(header: &NightHeader, targets: &Targets, read: ReadPlan<'_>) -
 fn should_be_fixed(programs: &[Build]) -> Vec<&'static str> {
     let unchecked = |program: &Build| {
         let component = match program.program {
+            // No plan could tell anything about a server that does not even report a version.
+            _ if program.version.is_empty() => return None,
             Program::Tikv => "tikv",
             Program::Pd => "pd",
             _ => return None,
@@ -151,6 +153,7 @@ mod tests {
             (vec![release.clone(), Build::reported("pd", "v8.5.7", "6dce4a68")], ""),
             (vec![release.clone(), pd("v9.0.0-beta.2.pre-483-gbce57a87")], ""),
             (vec![release, pd("v9.0.0-beta.2.pre-748-gbce57a87")], "pd-leveldb-manifest"),
+            (vec![tikv("")], ""),
             (vec![tikv("8.5.9")], "shared-lock-on-primary"),
             (
                 vec![tikv("9.0.0-beta.2")],
