@@ -1,9 +1,8 @@
 //! On a build that the registry was not checked against, a known bug's own plan decides.
 
-use crate::place::Place;
+use crate::place::{BINARY, Place};
 use std::{fs, os::unix::fs::PermissionsExt};
 
-const TESTER: &str = env!("CARGO_BIN_EXE_jepsen-tikv");
 const SERVER: &str = include_str!("../.ci/engines/server.sh");
 
 /// The built-in tikv-client under another version. In the runs that are to confirm its bugs it
@@ -18,7 +17,7 @@ exec "$tester" internal-tikv-client > >(sed -u "1s/0\.4\.0/0.3.0/; 1s/tikv-clien
 fn a_finding_fails_the_first_night_if_the_plan_of_its_bug_does_not_show_it() {
     let place = Place::new();
     for (name, body) in [("tikv-server", SERVER), ("pd-server", SERVER), ("client", CLIENT)] {
-        let script = format!("#!/bin/bash\ntester='{TESTER}' defect=\n{body}");
+        let script = format!("#!/bin/bash\ntester='{BINARY}' defect=\n{body}");
         fs::write(place.at(name), script).expect(name);
         fs::set_permissions(place.at(name), fs::Permissions::from_mode(0o755)).expect(name);
     }

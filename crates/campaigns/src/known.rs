@@ -18,6 +18,9 @@ use plan::config::{ClientName, value_name};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+/// Some episodes show their bug only in one run of three, since it depends on timing.
+pub(crate) const REPEATS: usize = 10;
+
 /// A known issue.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]

@@ -6,6 +6,9 @@
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
+/// The name of the finding for a kind of request that mostly fails.
+pub const FAILING_REQUESTS: &str = "failing requests";
+
 /// Failures count once they outnumber the successes by this many, and the other way round.
 const LEAD: u64 = 5;
 /// The most characters of an error that are kept.

@@ -17,6 +17,7 @@ mod faults;
 mod file;
 #[cfg(test)]
 mod fixtures;
+mod ineffective_faults;
 pub mod kind;
 mod limits;
 pub mod migrate;

@@ -4,7 +4,10 @@
 //! settings, so that a workaround is tested like a patch.
 
 use super::{Space, Sweep, sweep::ROUNDS};
-use crate::{CampaignError, known::Reproducer};
+use crate::{
+    CampaignError,
+    known::{REPEATS, Reproducer},
+};
 use findings::known;
 use plan::{
     Plan,
@@ -12,8 +15,6 @@ use plan::{
 };
 use targets::{preflight::survey::surveyed, servers::has_failpoints};
 
-/// Some episodes show their bug only in one run of three, since it depends on timing.
-pub(crate) const REPEATS: usize = 10;
 /// Without failpoints such a plan runs, but says nothing about its bug if it passes.
 const NEEDS_FAILPOINTS: &str = "its plan needs a build with failpoints";
 

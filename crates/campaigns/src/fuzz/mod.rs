@@ -26,7 +26,6 @@ mod upcoming;
 
 pub use comparison::compare;
 pub use fixes::Fix;
-pub(crate) use fixes::REPEATS;
 pub use space::{FuzzProfile, Space};
 pub(crate) use sweep::{Impossible, Sweep};
 pub use sweep::{probe_names, run_sweep};

@@ -8,7 +8,7 @@ use super::Reproducer;
 use crate::{
     CampaignError,
     attempts::{Attempt, Attempts},
-    fuzz::REPEATS,
+    known::REPEATS,
 };
 use findings::{
     Finding, Kind, RunVerdict,

@@ -166,7 +166,7 @@ pub(crate) fn missing(sentence: impl Into<String>) -> Finding {
 
 /// A finding for something that was tried often and never worked, where no trial shows why.
 pub(crate) fn never_worked(what: &str, sentence: String) -> Finding {
-    Finding::new(Kind::Inconclusive, super::client::FAILING_REQUESTS, sentence)
+    Finding::new(Kind::Inconclusive, findings::progress::FAILING_REQUESTS, sentence)
         .distinguished_by(what)
 }
 

@@ -18,13 +18,13 @@ pub(crate) use premises::{Claim, Premise, absence};
 
 use crate::{
     Verdict,
-    checks::client::FAILING_REQUESTS,
     measurements::{ended_early::Why, traffic::awake::Suspensions},
     verdict::LockWaits,
 };
 use findings::{
     Finding, Kind, Severity,
     excuse::{Excuse, Ground},
+    progress::FAILING_REQUESTS,
 };
 use histories::Header;
 

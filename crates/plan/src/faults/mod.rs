@@ -3,7 +3,6 @@
 mod aims;
 pub(crate) mod clock_drift;
 mod experiment;
-mod ineffective;
 mod listed;
 mod store_ids;
 

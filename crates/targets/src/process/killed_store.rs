@@ -3,8 +3,7 @@
 //! The tester and `heal` both use it. Neither starts a store that is up, or that a command of a
 //! dead tester is still starting.
 
-use super::user_commands::{self, within};
-use crate::remote::host_shell::SERVES_WITHIN;
+use super::user_commands::{self, SERVES_WITHIN, within};
 use nemesis::StoreId;
 use serde::{Deserialize, Serialize};
 use std::{

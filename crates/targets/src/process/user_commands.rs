@@ -20,6 +20,9 @@ use std::{
     time::{Duration, Instant},
 };
 
+/// The time in which a started server must listen.
+pub const SERVES_WITHIN: Duration = Duration::from_mins(2);
+
 /// The time that a command may take.
 const COMMAND_WITHIN: Duration = Duration::from_mins(1);
 /// The time for one connection.

@@ -10,14 +10,12 @@ use crate::{
 use findings::{
     Finding, Kind, Severity,
     excuse::Ground,
-    progress::{Attempts, Progress},
+    progress::{Attempts, FAILING_REQUESTS, Progress},
 };
 use liveness::{FailureStreak, MissedFailover};
 use std::collections::BTreeSet;
 use text::words::{counted, seconds};
 
-/// The name of the finding for a kind of request that mostly fails.
-pub(crate) const FAILING_REQUESTS: &str = "failing requests";
 const MISSED_FAILOVER: &str = "missed failover";
 
 pub(super) fn of_exit(client: &str, exit: &ClientExit) -> Claim {

@@ -9,7 +9,6 @@ mod report;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use claims::FAILING_REQUESTS;
 pub use report::{ClientExit, ClientReport, Recovery};
 
 use crate::{

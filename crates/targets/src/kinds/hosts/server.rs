@@ -10,9 +10,10 @@ use super::{
 use crate::{
     kinds::deployment::EndedProcess,
     observe::exits::{Circumstances, IncarnationLog},
+    process::user_commands::SERVES_WITHIN,
     redaction::OwnKeys,
     remote::host_shell::{
-        Process, Reply, SERVES_WITHIN,
+        Process, Reply,
         waiting::{now, retried, sleep},
     },
 };

@@ -17,7 +17,7 @@ pub mod waiting;
 
 use crate::remote::shell::{self, script};
 use nemesis::ProcessState;
-pub use recorded::{RecordedHost, SERVES_WITHIN, THIS_MACHINE};
+pub use recorded::{RecordedHost, THIS_MACHINE};
 
 use parking_lot::Mutex;
 use plan::config::hide_arguments;

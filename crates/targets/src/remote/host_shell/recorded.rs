@@ -3,12 +3,10 @@
 use super::{Login, Shell, Transport, migrate::UntimedPauses, waiting::retried};
 use crate::process::user_commands;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, path::Path, time::Duration};
+use std::{collections::BTreeMap, path::Path};
 
 /// The name of the tester's machine in messages and in the undo record.
 pub const THIS_MACHINE: &str = "this machine";
-/// The time in which a started server must listen.
-pub const SERVES_WITHIN: Duration = Duration::from_mins(2);
 
 /// A host on which a run may have left faults. Its undo timer knows which.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,7 +61,7 @@ impl RecordedHost {
         let host = &self.login.host;
         self.servers.iter().try_for_each(|(name, address)| {
             let serves = !undone.contains(&format!("restarted {name} on {host}"))
-                || user_commands::await_serving(address, true, SERVES_WITHIN);
+                || user_commands::await_serving(address, true, user_commands::SERVES_WITHIN);
             serves
                 .then_some(())
                 .ok_or_else(|| format!("{host}: {name} does not listen at {address}"))
