@@ -67,9 +67,9 @@ fn a_program_that_keeps_failing_after_a_failover_is_stuck() {
 #[ignore = "long: runs real clusters"]
 fn a_program_that_crashes_during_the_load_is_named() {
     let place = Place::new();
-    let text = r#"read -r _; echo '{"protocol":1}'; read -r _; echo KeyError >&2; exit 1"#;
+    let program = r#"read -r _; echo '{"protocol":1}'; read -r _; echo KeyError >&2; exit 1"#;
     let test = format!("{ALONE} --time 2 --concurrency 1 --keys 3");
-    let (code, said) = with_program(&place, &test, &script(&place, text));
+    let (code, said) = with_program(&place, &test, &script(&place, program));
     assert_eq!(code, Some(3), "{said}");
     assert_eq!(place.judgement().failure_titles(), ["client crash"], "{said}");
     assert!(said.contains("KeyError"), "{said}");

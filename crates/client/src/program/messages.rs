@@ -113,7 +113,7 @@ impl Response {
 
     /// The results of the reads, for a request that cannot commit anything.
     pub(super) fn into_seen(self) -> Result<Vec<Seen>, ClientError> {
-        if self.kind == Kind::Ok { Ok(self.seen) } else { Err(reported(self.error)) }
+        if self.kind == Kind::Ok { Ok(self.seen) } else { Err(reported(self.error.as_deref())) }
     }
 
     /// The outcome of a commit. `seen` has the results of the transaction's earlier reads.
@@ -125,8 +125,8 @@ impl Response {
                 let committed = Committed { start_ts, commit_ts, for_update_ts, seen };
                 RequestOutcome::Ok(Answer::Committed(Box::new(committed)))
             }
-            Kind::Fail => RequestOutcome::NotApplied(reported(self.error)),
-            Kind::Info => RequestOutcome::Unknown(reported(self.error)),
+            Kind::Fail => RequestOutcome::NotApplied(reported(self.error.as_deref())),
+            Kind::Info => RequestOutcome::Unknown(reported(self.error.as_deref())),
         }
     }
 }

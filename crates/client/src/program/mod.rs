@@ -171,14 +171,14 @@ fn raw_outcome(operation: &Operation, line: &[u8]) -> Result<RequestOutcome, Str
         .map_err(|reason| excerpt(&format!("{}: {reason}", not_understood(line))))?;
     Ok(match outcome {
         Outcome::Ok(answer) => RequestOutcome::Ok(answer),
-        Outcome::Fail => RequestOutcome::NotApplied(reported(error)),
-        Outcome::Info => RequestOutcome::Unknown(reported(error)),
+        Outcome::Fail => RequestOutcome::NotApplied(reported(error.as_deref())),
+        Outcome::Info => RequestOutcome::Unknown(reported(error.as_deref())),
     })
 }
 
 /// The error that a program gave for an outcome other than *ok*.
-fn reported(error: Option<String>) -> ClientError {
-    ClientError::new(Cause::Other, excerpt(error.as_deref().unwrap_or("the client gave no reason")))
+fn reported(error: Option<&str>) -> ClientError {
+    ClientError::new(Cause::Other, excerpt(error.unwrap_or("the client gave no reason")))
 }
 
 /// The beginning of a program's text, which can be of any length.

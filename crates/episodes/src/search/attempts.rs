@@ -6,7 +6,7 @@
 use crate::{
     episode::{Fate, Kind, Op},
     scheduler::{Completion, Executed},
-    trace::{ClientRecord, End},
+    trace::{Call, ClientRecord, End},
 };
 use findings::progress::{Attempts, Scope};
 use std::collections::BTreeSet;
@@ -31,7 +31,7 @@ pub(super) fn count(all: &mut Vec<Attempts>, executed: &Executed) {
         match &client.end {
             End::Committed(_) => Attempts::entry(all, request, scope).ok += 1,
             End::Failed(error) | End::Unknown(error) if !is_disturbed && !needs_absence => {
-                let was_granted = calls.all(|call| call.is_ok());
+                let was_granted = calls.all(Call::is_ok);
                 Attempts::entry(all, request, scope).count_failure(error, was_granted);
             }
             _ => {}

@@ -86,7 +86,7 @@ impl ResponseFilter {
     fn keys<'a>(&self, keys: impl IntoIterator<Item = &'a mut Key>) {
         let foreign: Vec<&mut Key> =
             keys.into_iter().filter(|key| !self.keys.contains(key)).collect();
-        let mut sorted: Vec<Key> = foreign.iter().map(|key| key.to_vec()).collect();
+        let mut sorted: Vec<Key> = foreign.iter().map(|key| (*key).clone()).collect();
         sorted.sort();
         sorted.dedup();
         for key in foreign {

@@ -78,7 +78,7 @@ fn an_answer_holds_for_its_build_alone() {
 #[test]
 fn no_plan_runs_on_a_release_for_a_race_or_on_a_cluster_of_the_user() {
     let elsewhere = Plan::draw(Config::default()).expect("a plan");
-    for (judged, plan) in [
+    for (judged, plan) in vec![
         (excused(BUG, RELEASE), on_binaries("a")),
         (excused("pool-resize-deadlock", PRIVATE), on_binaries("a")),
         (excused("a declared issue", PRIVATE), on_binaries("a")),

@@ -50,8 +50,8 @@ pub(super) fn of_recovery(client: &str, recovery: &Recovery, recorded_ns: u64) -
     let finding = Finding::new(Kind::Stall, NAME, format!("{client} {verb}"))
         .distinguished_by(NAME)
         .shown_by([what].into_iter().chain(error).collect());
-    let waited_ns = waited_s.saturating_mul(1_000_000_000);
-    Some(Claim::new(finding, [Premise::waited(waited_ns, recorded_ns)]))
+    let length_ns = waited_s.saturating_mul(1_000_000_000);
+    Some(Claim::new(finding, [Premise::waited(length_ns, recorded_ns)]))
 }
 
 pub(super) fn of_failover(client: &str, streak: &FailureStreak, missed: &MissedFailover) -> Claim {
