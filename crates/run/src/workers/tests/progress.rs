@@ -4,9 +4,11 @@ use super::{recovery::Pool, *};
 use client::RequestOutcome;
 use findings::progress::{Progress, Scope};
 
+type Picks = dyn Fn(&Operation, u64) -> bool + Send + Sync;
+
 /// Fails the requests that a function picks by their number.
 struct Flawed {
-    fails: Box<dyn Fn(&Operation, u64) -> bool + Send + Sync>,
+    fails: Box<Picks>,
     calls: AtomicU64,
 }
 
