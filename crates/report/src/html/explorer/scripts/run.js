@@ -155,8 +155,7 @@ export class Run {
     const wrong = this.wrongs.get(access);
     if (wrong?.otherSide?.length || wrong?.isUndecided) return "? ";
     const rule = this.rules.get(this.event[this.op[access]]);
-    const isOnKey = rule?.key === null || rule?.key === this.keyOf(access);
-    if (isOnKey && typeof rule?.or === "number") return "? ";
+    if (typeof rule?.or === "number" && [null, this.keyOf(access)].includes(rule.key)) return "? ";
     return this.isWrong(access) ? "✗ " : "";
   }
 
