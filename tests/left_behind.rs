@@ -260,9 +260,12 @@ fn stores_of_others_are_killed_and_started_by_the_users_commands() {
 }
 
 /// Kills a tester once `./ctl` has killed stores. That script notes each start in the file `starts`.
+/// It fails once if the file `broken` exists.
 fn kill_after_kills(place: &Attached, nemesis: &str) {
     let [kill, start] = commands(place).map(|command| command.replace("{store}", "$2"));
-    let script = format!("[ $1 = start ] || exec {kill}\necho $2 >>starts\nexec {start}\n");
+    let script = format!(
+        "[ $1 = start ] || exec {kill}\n! rm broken || exit 255\necho $2 >>starts\nexec {start}\n"
+    );
     fs::write(place.at("ctl"), script).expect("written");
     let mut test = place.tester(&format!(
         "test ATTACH --allow-faults --time 120 {}",
@@ -297,6 +300,7 @@ fn the_timer_starts_killed_stores_unless_they_are_up() {
     let place = Attached::new();
     let servers = place.cluster.place.servers().len();
     kill_after_kills(&place, "kill-all");
+    fs::write(place.at("broken"), "").expect("written");
     place.cluster.place.expect(&format!("cluster start store-2 {}", place.cluster.flags()), 0);
     place.await_that("the timer", || place.records().is_empty());
     assert_eq!(place.cluster.place.servers().len(), servers);
@@ -304,6 +308,7 @@ fn the_timer_starts_killed_stores_unless_they_are_up() {
     let mut started: Vec<&str> = starts.lines().collect();
     started.sort_unstable();
     assert_eq!(started, ["1", "3"]);
+    assert!(!place.at("broken").exists(), "one start has failed, and was retried");
     assert_eq!(place.keys(), "0");
 }
 

@@ -7,11 +7,12 @@ use crate::{
     kinds::deployment::Restarts,
     process::{
         killed_store::{GONE_WITHIN, KilledStore, PendingCommand},
-        user_commands,
+        programs, user_commands,
     },
     remote::host_shell::in_parallel,
 };
 use nemesis::{ProcessState, StoreId};
+use std::path::Path;
 
 impl AttachedCluster {
     /// The commands for these stores: one that kills, and one that starts it again.
@@ -27,7 +28,14 @@ impl AttachedCluster {
             let address = self.stores.get(store).map(|place| place.address.clone());
             let address = address.ok_or_else(|| format!("there is no store-{store}"))?;
             let filled = |words| user_commands::filled(words, *store, &address);
-            let (kill, start) = (filled(kill)?, filled(start)?);
+            let kill = filled(kill)?;
+            let mut start = filled(start)?;
+            // `heal` may run with another PATH.
+            if let Some(program) = start.first_mut()
+                && let Some(found) = programs::on_path(Path::new(program))
+            {
+                *program = found.display().to_string();
+            }
             Ok((KilledStore { store: *store, address, start, pending: None }, kill))
         };
         let all: Result<_, String> = stores.iter().map(of).collect();

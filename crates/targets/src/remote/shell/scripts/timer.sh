@@ -121,11 +121,21 @@ arm() {
 # arm_heal DIRECTORY TESTER RUN_DIRECTORY: it sorts last, so that paused stores resume first.
 arm_heal() { arm tester run_heal "$@"; }
 
-# Only the timer acts: any other caller is the tester, or `heal` itself.
+# Only the timer acts: any other caller is the tester, or `heal` itself. So `heal` disarms the timer,
+# and a failure (exit code 74) must be retried here.
 run_heal() {
   [ -n "$is_timer" ] || return 0
   cd "$1" || :
-  "$2" heal "$3"
+  log=$3/logs/heal.log tries=30
+  mkdir "$3/logs" 2>/dev/null
+  touch "$log" 2>/dev/null || log=/dev/null
+  until
+    "$2" heal "$3" >>"$log" 2>&1
+    [ $? != 74 ] || [ $((tries -= 1)) = 0 ]
+  do
+    sleep 10
+    [ -d "$3" ] || break
+  done
 }
 
 # Runs the function in a fault's file.
