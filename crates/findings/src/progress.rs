@@ -119,7 +119,7 @@ impl fmt::Display for Scope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Any => Ok(()),
-            Self::Part(number) => write!(f, " in part {number} of the keys"),
+            Self::Part(number) => write!(f, " in key range {number} of --regions"),
             Self::Across => f.write_str(" across regions"),
         }
     }

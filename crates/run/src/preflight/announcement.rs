@@ -123,7 +123,7 @@ fn introduction(plan: &Plan, attach: &AttachConfig) -> Vec<String> {
         shape.replicas
     );
     let keys = format!(
-        "will write only keys that begin with {:?}, and {} them afterwards",
+        "will write only keys of its own under {:?}, and {} them afterwards",
         plan.config.workload.prefix,
         if attach.keep_keys { "leave" } else { "delete" }
     );

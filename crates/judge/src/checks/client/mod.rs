@@ -135,7 +135,7 @@ fn result(status: Status, detail: &str) -> Requested {
     Requested::new(Topic::Setting, NAME, status, detail)
 }
 
-/// A kind of request that mostly fails has not passed, although some succeeded.
+/// A kind of request that hangs or mostly fails has not passed, although some succeeded.
 fn operation_results(report: &ClientReport) -> Vec<Requested> {
     let of_kind = |attempts: &Attempts| {
         let is_blamed = attempts.progress() == Progress::ClientFails && attempts.doubt.is_none();
@@ -143,7 +143,17 @@ fn operation_results(report: &ClientReport) -> Vec<Requested> {
         let name = quoted(result_name(&attempts.request));
         Requested::new(Topic::Operation, name, status, format!("most failed{}", attempts.scope))
     };
-    claims::failing(&report.requests).into_iter().map(of_kind).collect()
+    let mut results: Vec<Requested> =
+        claims::failing(&report.requests).into_iter().map(of_kind).collect();
+    let (request, detail) = match &report.recovery {
+        Recovery::Failing { request, .. } => (request, "it kept failing at the end of the run"),
+        Recovery::Hanging { request, .. } if !request.is_empty() => (request, "it hangs"),
+        _ => return results,
+    };
+    let name = quoted(result_name(request));
+    results.retain(|other| other.name != name);
+    results.push(Requested::new(Topic::Operation, name, Status::Failed, detail));
+    results
 }
 
 fn own_result(report: &ClientReport, claims: &[Claim]) -> Requested {
