@@ -78,13 +78,15 @@ fn an_answer_holds_for_its_build_alone() {
 #[test]
 fn no_plan_runs_on_a_release_for_a_race_or_on_a_cluster_of_the_user() {
     let elsewhere = Plan::draw(Config::default()).expect("a plan");
-    for (judged, plan) in vec![
-        (excused(BUG, RELEASE), on_binaries("a")),
-        (excused("pool-resize-deadlock", PRIVATE), on_binaries("a")),
-        (excused("a declared issue", PRIVATE), on_binaries("a")),
-        (excused(BUG, PRIVATE), elsewhere),
+    let local = on_binaries("a");
+    for (bug, build, plan) in [
+        (BUG, RELEASE, &local),
+        ("pool-resize-deadlock", PRIVATE, &local),
+        ("a declared issue", PRIVATE, &local),
+        (BUG, PRIVATE, &elsewhere),
     ] {
-        assert_eq!(after(&Confirmations::default(), &judged, &plan, ""), judged.findings);
+        let judged = excused(bug, build);
+        assert_eq!(after(&Confirmations::default(), &judged, plan, ""), judged.findings);
     }
 }
 
