@@ -13,6 +13,8 @@ use tokio::time::{Instant, sleep};
 use workload::Request;
 
 const ATTEMPTS_MAX: u32 = 60;
+/// Each failure corrects one outdated route, and a request can have several.
+const WARM_UPS_MAX: u32 = 4;
 /// No further attempt begins after this time.
 const ALL_WITHIN: Duration = Duration::from_mins(2);
 /// A failure that passes by itself, such as a leader transfer, must not use up a trial.
@@ -79,11 +81,10 @@ impl<'a> Trials<'a> {
             let library = &*instances[number as usize % instances.len()];
             // The start of a process that replaces another is not part of a request.
             let prepared = library.prepare(1).await;
-            let began = Instant::now();
             let draw = |client| draw(number, client);
-            let result = match prepared {
-                Ok(()) => self.send(library, &draw, timeout).await,
-                Err(error) => Some(Err(self.workers.recording.redacted(error))),
+            let (result, elapsed) = match prepared {
+                Ok(()) => self.attempt(library, &draw).await,
+                Err(error) => (Some(Err(self.workers.recording.redacted(error))), Duration::ZERO),
             };
             let error = match result {
                 None => break,
@@ -93,7 +94,7 @@ impl<'a> Trials<'a> {
                 }
                 Some(Err(error)) => error,
             };
-            attempts.timed_out |= is_timeout(began.elapsed(), timeout);
+            attempts.timed_out |= is_timeout(elapsed, timeout);
             let was_servable = match self.control {
                 Some(control) => self.send(control, &draw, timeout / 2).await == Some(Ok(())),
                 None => false,
@@ -104,6 +105,29 @@ impl<'a> Trials<'a> {
             sleep(AFTER_FAILURE).await;
         }
         attempts
+    }
+
+    /// Sends a request until it succeeds, so that the instance learns the routes that splits and
+    /// merges have changed. Returns the result of sending it once more, or of a timeout, and its time.
+    async fn attempt(
+        &mut self,
+        library: &dyn RawKv,
+        draw: &(dyn Fn(ClientId) -> Option<Request> + Sync),
+    ) -> (Option<Result<(), String>>, Duration) {
+        let timeout = self.workers.op_timeout;
+        for _ in 0..WARM_UPS_MAX {
+            let began = Instant::now();
+            let result = self.send(library, draw, timeout).await;
+            if !matches!(result, Some(Err(_))) {
+                break;
+            }
+            if is_timeout(began.elapsed(), timeout) {
+                return (result, began.elapsed());
+            }
+        }
+        let began = Instant::now();
+        let result = self.send(library, draw, timeout).await;
+        (result, began.elapsed())
     }
 
     /// Returns `None` if no such request can be drawn.

@@ -85,6 +85,22 @@ async fn neither_an_outage_nor_occasional_failures_are_held_against_a_client() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn outdated_routes_are_not_held_against_a_client() {
+    let healed = Instant::now() + Duration::from_millis(10_100);
+    // Afterwards it fails the first request for each key, as if the key's region had been merged.
+    let routed = parking_lot::Mutex::new(std::collections::BTreeSet::new());
+    let stale = flawed(move |operation, _| match operation {
+        Operation::Get { key } => Instant::now() < healed || routed.lock().insert(key.clone()),
+        _ => false,
+    });
+    let bench = work_on(bench(WorkloadName::Register, stale, Vec::new(), None)).await;
+    tokio::time::sleep_until(healed).await;
+    let trials = Trials::new(&bench.workers, None).of_suspects().await;
+    assert!(!trials.is_empty());
+    assert!(trials.iter().all(|trial| trial.failures() == 0), "{trials:?}");
+}
+
+#[tokio::test(start_paused = true)]
 async fn instances_that_work_do_not_hide_one_that_keeps_failing_in_a_region() {
     let stuck = flawed(|operation, _| matches!(operation, Operation::Get { key } if is_upper(key)));
     let only_gets = |mut bench: Bench| {
