@@ -145,7 +145,7 @@ fn a_foreign_cluster_is_hurt_only_with_leave_and_left_as_it_was() {
     assert_snapshot!("prefix_taken", excerpt::without_numbers(&rejection("--nemesis none")));
 
     let hurt = valid("--prefix other/ --allow-faults --nemesis pause-one");
-    let deleted = excerpt::message(&hurt, "under \"other/");
+    let deleted = excerpt::message(&hurt, "deleted the keys");
     assert_snapshot!("keys_deleted", excerpt::without_numbers(&deleted));
     // The cluster was started by somebody else, and the run does not stop it.
     for (phase, is_said) in [
