@@ -272,7 +272,12 @@ fn kill_after_kills(place: &Attached, nemesis: &str) {
         HURT.replace("pause-one", nemesis)
     ));
     test.args(["--kill-command", "sh ./ctl kill {store}"]);
-    test.args(["--start-command", "sh ./ctl start {store}"]);
+    // Only the run has this shell on its PATH, and `heal` must find it all the same.
+    let programs = place.at("programs");
+    fs::create_dir(&programs).expect("created");
+    std::os::unix::fs::symlink("/bin/sh", programs.join("own-sh")).expect("linked");
+    test.env("PATH", format!("{}:{}", programs.display(), std::env::var("PATH").expect("a PATH")));
+    test.args(["--start-command", "own-sh ./ctl start {store}"]);
     let mut tester = place.spawn(&mut test);
     place.await_output(&mut tester, "killed store");
     end_by(Signal::SIGKILL, &mut tester);

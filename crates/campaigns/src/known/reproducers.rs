@@ -170,4 +170,20 @@ mod tests {
         }
         assert_eq!(Reproducer::of("pd-power-failure"), None);
     }
+
+    /// Otherwise a run in which a fault had no effect would pass, and show that the bug is gone.
+    #[test]
+    fn a_bugs_plan_passes_only_if_each_of_its_faults_took_effect() {
+        let mut faults = 0;
+        for (name, text) in PLANS {
+            let plan = plan::Plan::parse(text.as_bytes()).expect(name);
+            for fault in plan.faults.iter().map(|scheduled| scheduled.fault.name) {
+                let goals = plan.goals();
+                let is_required = goals.iter().any(|goal| goal.name == fault && goal.required);
+                assert!(is_required, "{name}: {fault}");
+                faults += 1;
+            }
+        }
+        assert!(faults > 0);
+    }
 }
