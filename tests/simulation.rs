@@ -280,6 +280,16 @@ fn transactions_keep_their_promises_and_a_defect_of_theirs_shows() {
 }
 
 #[test]
+fn reads_that_former_leaders_reject_are_repeated_over_current_routes() {
+    let flags = "simulate --workload register --replica-read former --nemesis transfer-leader \
+                 --nemesis-interval 200ms --stores 3 --regions 3 --keys 20 --concurrency 4 \
+                 --rate 30 --time 4 --seed 2";
+    let verdict = judged(flags, 0);
+    let gets = &verdict["operations"]["get"];
+    assert!(gets["fail"].as_u64() > Some(10), "most reads of a region were rejected: {gets}");
+}
+
+#[test]
 fn every_step_and_feature_of_transactions_is_valid_on_a_correct_cluster() {
     let flags = "simulate --workload table --txn-features all --async-commit --1pc --replica-read any \
                  --nemesis transfer-leader --stores 3 --regions 3 --time 8 --rate 60 --seed 4";

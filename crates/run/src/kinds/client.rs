@@ -138,7 +138,8 @@ impl Session<'_> {
         let is_settled =
             matches!(report.recovery, Recovery::Failing { .. } | Recovery::ClusterDown);
         if !is_settled && !self.is_hurried() {
-            let mut trials = Trials::new(self.workers, control);
+            let workers = self.stage.workers_for_trials(self.workers);
+            let mut trials = Trials::new(&workers, control);
             let (all, starvation) = with_starvation(self.recording, trials.of_suspects()).await;
             report.requests.extend(all.into_iter().map(|own| doubted(own, starvation.as_deref())));
             written.append(&mut trials.written);

@@ -114,7 +114,8 @@ impl SimulatedRun<'_> {
     async fn repeat_failures(&self, workers: &Workers) {
         let Workers { recording, libraries, .. } = workers;
         recording.nemesis(ClientReport::invocation());
-        let mut trials = Trials::new(workers, None);
+        let workers = self.stage.workers_for_trials(workers);
+        let mut trials = Trials::new(&workers, None);
         let requests = trials.of_suspects().await;
         let written = Vec::from_iter(trials.written);
         let timeout = self.stage.count_op_timeout();

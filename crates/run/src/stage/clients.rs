@@ -63,6 +63,18 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         }
     }
 
+    /// Returns the workers that repeat the failed requests of these. A read over a former route is
+    /// meant to be rejected, so trials send theirs over the current routes.
+    pub(crate) fn workers_for_trials(&self, workers: &Workers) -> Workers {
+        if self.plan.config.workload.replica_read != ReplicaRead::Former {
+            return workers.clone();
+        }
+        let mut config = self.plan.config.clone();
+        config.workload.replica_read = ReplicaRead::Leader;
+        let library = self.cluster.library(&config, self.op_timeout());
+        Workers { instances: Arc::new(vec![library].into()), ..workers.clone() }
+    }
+
     /// Counts how often the requested lie, read mode and transport took effect.
     pub(super) fn mode_effects(&self, libraries: &Libraries) -> Vec<ModeEffect> {
         let workload = &self.plan.config.workload;
