@@ -248,3 +248,20 @@ fn a_signal_ends_the_judging_too_and_the_history_stays() {
     let (code, said) = place.run("check runs/latest");
     assert_eq!(code, Some(0), "{said}");
 }
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn regions_with_a_majority_are_probed_until_they_serve_although_a_store_has_exited() {
+    let place = Place::new();
+    let mut tester =
+        Tester::start(&place, &format!("{SMALL} --stores 3 --nemesis none {LONG_TIME}"));
+    tester.await_output("clients and faults");
+    let history = || history_lines(&place.latest());
+    place.await_that("a response", || history().iter().any(|event| event["type"] == "ok"));
+    assert_eq!(place.signal_servers("--store-id=1", Signal::SIGKILL), 1);
+    tester.await_output("store-1 exited");
+    // The elections have hardly begun when the last probes are sent.
+    tester.send(Signal::SIGINT);
+    tester.exit_code();
+    assert_checked_after_healing(&place);
+}

@@ -26,7 +26,7 @@ use crate::{
     recording::Recording,
     stage::{ClusterUnderTest, Stage},
 };
-use ::liveness::{Observation, Setup};
+use ::liveness::{Check, Observation, Setup};
 use client::{DirectClient, direct::ProbedRegion};
 use histories::{Key, What};
 use machine::Machine;
@@ -137,9 +137,19 @@ impl<'a, C: ClusterUnderTest> Monitor<'a, C> {
     }
 
     /// Returns true if a wait of this length is not worth continuing.
-    fn gives_up(&self, waited: std::time::Duration) -> bool {
+    fn gives_up(&self, waited: Duration) -> bool {
+        self.is_too_hurried_for(waited) || self.cluster.lost().is_some()
+    }
+
+    /// The same for a region that does not serve. With a majority it must serve although a server
+    /// has exited, so it still gets the time of a failover.
+    fn gives_up_on_region(&self, waited: Duration) -> bool {
+        let failover = Duration::from_millis(self.timing().bound(Check::Failover, false).ms);
+        self.is_too_hurried_for(waited) || (waited > failover && self.cluster.lost().is_some())
+    }
+
+    fn is_too_hurried_for(&self, waited: Duration) -> bool {
         self.activity.borrow().is_hurried && waited > HURRIED_WITHIN
-            || self.cluster.lost().is_some()
     }
 
     /// Says why a stall from this time until now would prove nothing.

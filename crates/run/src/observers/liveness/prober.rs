@@ -182,7 +182,9 @@ impl<C: ClusterUnderTest> Monitor<'_, C> {
             let is_over = self.activity.borrow().is_over;
             let waited =
                 is_over.then(|| healed_at.get_or_insert_with(awake::Instant::now).elapsed());
-            if waited.is_some_and(|it| it > patience + ROUND_EVERY || self.gives_up(it)) {
+            if let Some(waited) = waited
+                && (waited > patience + ROUND_EVERY || self.gives_up_on_region(waited))
+            {
                 break None;
             }
             let unasked = stores.into_iter().filter(|store| asked.insert(*store));
