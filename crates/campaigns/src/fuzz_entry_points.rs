@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 pub fn journal(bytes: &[u8]) {
     accepts(&shrink::journal::FORMAT, bytes);
     accepts(&fuzz::regressions::FORMAT, bytes);
-    if accepts(&nightly::journal::FORMAT, bytes) {
+    if accepts(&nightly::records::journal::FORMAT, bytes) {
         nightly::fuzzed::summarize_and_resume(bytes);
     }
 }

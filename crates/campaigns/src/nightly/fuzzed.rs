@@ -1,10 +1,7 @@
 //! What the fuzz target of journals does with one that `nightly` accepts.
 
-use super::{
-    annotations, journal::NightJournal, junit, markdown, nights::Stored, results::Results,
-    summary::Summary, table,
-};
 use crate::ExitCodes;
+use super::{records::{journal::NightJournal, nights::Stored, results::Results, summary::Summary}, views::{annotations, junit, markdown, table}};
 
 /// Renders every output of a journal, then appends to it and reads it again.
 pub fn summarize_and_resume(bytes: &[u8]) {

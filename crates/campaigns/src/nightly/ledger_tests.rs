@@ -1,23 +1,12 @@
 //! The same runs give the same result in memory, through the files of shards, and through nightly
 //! journals that were interrupted, resumed and merged.
 
-use super::{
-    NightSettings,
-    journal::{NightHeader, NightJournal},
-    matrix::Matrix,
-    merge::rows,
-    summary::tests::{row, summary},
-};
-use crate::{
-    CommandEnd, ExitCodes,
-    ledger::{Ledger, Record, RunOutcome, Scope, StepReason, Tally, tests::record},
-    markdown_text::tests::seeded,
-    seed_shards::{SeedRecord, merge::joined},
-};
+use crate::{CommandEnd, ExitCodes, ledger::{Ledger, Record, RunOutcome, Scope, StepReason, Tally, tests::record}, markdown_text::tests::seeded, seed_shards::{SeedRecord, merge::joined}};
 use findings::{Finding, Kind};
 use histories::Shard;
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::{fmt::Debug, path::Path};
+use super::{merge::rows, records::{journal::{NightHeader, NightJournal}, summary::tests::{row, summary}}, settings::{NightSettings, matrix::Matrix}};
 
 #[derive(Debug, Clone)]
 struct Run {

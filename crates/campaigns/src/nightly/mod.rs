@@ -7,168 +7,43 @@
 //! nothing valid; then what the agenda hands out, and the triage of what failed. A failure does not
 //! end the night. Every step is in the journal first, so that the same command continues after a reboot.
 
-mod agenda;
-#[cfg(test)]
-mod agenda_tests;
-mod annotations;
-mod blame;
-mod bugs;
-mod classify;
-mod client_tests;
-mod disk_limit;
-mod dry_run;
-mod earlier;
-mod evidence;
-mod failing_plans;
-mod folders;
-mod found;
 pub(crate) mod fuzzed;
-mod given_target;
-mod goals;
-mod hidden;
-pub(crate) mod journal;
-mod junit;
-mod known;
-mod known_bugs;
 #[cfg(test)]
 mod ledger_tests;
-mod left_out;
-mod leftovers;
-mod markdown;
-pub mod matrix;
 mod merge;
 mod migrate;
-mod named_files;
-mod night;
-mod nights;
-mod open_bugs;
-mod page;
-mod repeats;
-mod results;
-mod retention;
-mod rotation;
-mod rows;
-mod second_check;
-mod self_tests;
+pub(crate) mod records;
+mod scheduling;
 #[cfg(test)]
 mod sequence_tests;
 mod settings;
-mod shards;
-mod situations;
 mod start;
 mod steps;
-mod summary;
-mod swept;
-mod table;
-mod targets;
 mod triage;
-mod unused_flags;
+mod views;
 
-pub use given_target::GivenTarget;
-pub use hidden::has_old_secrets;
 pub use merge::{MergeOptions, merge_shards};
-pub use page::{is_artifact, night_at, page_of, write_page};
-pub use settings::{ChosenSettings, NightSettings, Span};
+pub use migrate::has_old_secrets;
+pub use views::page::{is_artifact, night_at, page_of, write_page};
+pub use settings::{ChosenSettings, GivenTarget, NightSettings, NightlyOptions, Span, matrix};
 
-use crate::{
-    CampaignError, CommandEnd, ExitCodes,
-    agenda::{Agenda, Series},
-    attempts::Attempts,
-    executor::Executor,
-    fuzz::Fix,
-    ledger::{Builds, Role, SelfTested},
-    spare_jobs,
-};
-use ::targets::undo::heal;
-use agenda::Sources;
-use earlier::Earlier;
-use evidence::Evidence;
-use failing_plans::FailingPlans;
-use histories::Shard;
-use journal::NightHeader;
-use matrix::{Matrix, ReadPlan};
-use night::Night;
-use nights::{Nights, Stored};
+use crate::{CampaignError, CommandEnd, agenda::{Agenda, Series}, attempts::Attempts, executor::Executor, fuzz::Fix, ledger::{Builds, Role, SelfTested}, spare_jobs};
 use parking_lot::Mutex;
-use results::Results;
-use std::{
-    collections::BTreeSet,
-    path::{Path, PathBuf},
-    sync::Arc,
-};
-use steps::Steps;
-use targets::Targets;
+use records::{failing_plans::FailingPlans, journal::NightHeader, nights::{Nights, Stored, disk_limit, earlier::Earlier}, results::Results};
+use scheduling::{agenda::Sources, client_tests, dry_run, known_bugs, night::Night, rotation};
+use settings::{matrix::{Matrix, ReadPlan}, named_files, targets::Targets, unused_flags};
+use std::{collections::BTreeSet, path::Path, sync::Arc};
+use steps::{Steps, evidence::Evidence, issues::Issues};
+use targets::undo::heal;
 use text::{progress::Progress, words::counted};
 use triage::Triage;
 
-/// The options of a night.
-#[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
-pub struct NightlyOptions {
-    /// The settings of the runs.
-    pub settings: NightSettings,
-    /// The seed of all random choices; `None` = drawn.
-    pub seed: Option<u64>,
-    /// The folder of all nights.
-    pub out: PathBuf,
-    /// The folder whose `coverage.json` counts the night's runs.
-    pub(crate) runs_dir: PathBuf,
-    /// True to begin a new night even if the last one was interrupted.
-    pub fresh: bool,
-    /// The part of the night that this machine has.
-    pub shard: Shard,
-    /// True to report failures in GitHub's form, too.
-    pub github_annotations: bool,
-    /// The program's exit codes.
-    pub(crate) exit_codes: ExitCodes,
-    /// The known bugs that were declared fixed.
-    pub fixed: Vec<String>,
-    /// True to list the runs instead of running them.
-    pub dry_run: bool,
-    /// The number of clusters that run at once.
-    pub jobs: usize,
-    /// False to leave new failures without a reproducer.
-    pub triage: bool,
-    /// The target on which each reproducer also runs.
-    pub baseline: Option<String>,
-    /// The bytes above which old nights lose their runs and archives.
-    pub disk_limit: Option<u64>,
-}
-
-impl NightlyOptions {
-    /// Returns the options of a whole nightly run with a random seed.
-    pub fn new(
-        settings: NightSettings,
-        out: PathBuf,
-        runs_dir: PathBuf,
-        exit_codes: ExitCodes,
-    ) -> Self {
-        let (seed, fresh, shard, github_annotations) = Default::default();
-        Self {
-            settings,
-            seed,
-            out,
-            runs_dir,
-            fresh,
-            shard,
-            github_annotations,
-            exit_codes,
-            fixed: Vec::new(),
-            dry_run: false,
-            jobs: 1,
-            triage: true,
-            baseline: None,
-            disk_limit: None,
-        }
-    }
-
-    fn header(&self, seed: u64) -> NightHeader {
-        let mut header = NightHeader::now(seed, self.settings.clone());
-        header.shard = self.shard;
-        header.fixed.clone_from(&self.fixed);
-        header.disk_limit = self.disk_limit;
-        header
-    }
+fn header_of(args: &NightlyOptions, seed: u64) -> NightHeader {
+    let mut header = NightHeader::now(seed, args.settings.clone());
+    header.shard = args.shard;
+    header.fixed.clone_from(&args.fixed);
+    header.disk_limit = args.disk_limit;
+    header
 }
 
 /// Runs a night, or continues the last one.
@@ -183,18 +58,18 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     warn_of_watched_rounds(&matrix);
     let targets = Targets::of(&args.settings, read);
     if args.dry_run {
-        return list(args, &args.header(seed), (matrix, &targets), read);
+        return list(args, &header_of(args, seed), (matrix, &targets), read);
     }
     heal::before_a_run()?;
     let nights = Nights::open(&args.out)?;
-    hidden::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
+    migrate::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
     let mut stored = Stored::read(nights.path())?;
     stored.store.bugs.keep_declared(&args.settings.known_issues);
     if let Some(bytes_max) = args.disk_limit {
         // The end of the night reports what is still over the limit.
         disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);
     }
-    let mut header = args.header(seed);
+    let mut header = header_of(args, seed);
     header.server_settings = targets.server_settings();
     header.proven = known_bugs::proven(&stored.store.bugs, &targets);
     let tonight = || builds(args, &matrix, &targets, read);
@@ -233,7 +108,7 @@ pub fn run(args: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, Camp
     let executor = Executor { policy: header.policy(), ..Executor::new(attempts) };
     let steps = Steps {
         evidence: Evidence::of(&results.folder, &results.journal),
-        known: known::Issues::of(&header.settings, nights.path()).with_bugs(&results.store.bugs),
+        known: Issues::of(&header.settings, nights.path()).with_bugs(&results.store.bugs),
         children: attempts.children(),
         exit_codes: args.exit_codes,
         runs_dir: args.runs_dir.clone(),

@@ -1,38 +1,15 @@
 //! Sequences of nights with kills, changes of build, lost shards and undecided runs. The runs are
 //! made up, and all that begins, resumes, records and merges a night is real.
 
-use super::{
-    MergeOptions, NightSettings, NightlyOptions,
-    agenda_tests::agenda,
-    evidence::Evidence,
-    folders,
-    journal::{self, NightJournal},
-    matrix::Matrix,
-    merge::merged,
-    nights::{JOURNAL, Nights, Stored, all_in},
-    results::Results,
-    self_tests::SelfTest,
-    shards::ShardNight,
-    start,
-    summary::Summary,
-};
-use crate::{
-    CampaignError, CommandEnd, ExitCodes,
-    agenda::{Group, Series, Test},
-    ledger::{Builds, Record, Role, RunOutcome, Step, builds::tests::tikv, tests::record},
-    markdown_text::tests::seeded,
-};
+use crate::{CampaignError, CommandEnd, ExitCodes, agenda::{Group, Series, Test}, ledger::{Builds, Record, Role, RunOutcome, Step, builds::tests::tikv, tests::record}, markdown_text::tests::seeded};
 use findings::{Finding, Kind};
 use histories::Shard;
 use judge::{KeysListed, Verdict};
 use plan::{Plan, config::Config};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
 use run_directory::RunDirectory;
-use std::{
-    cell::RefCell,
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{cell::RefCell, fs, path::{Path, PathBuf}};
+use super::{MergeOptions, merge::{merged, shards::ShardNight}, records::{folders, journal::{self, NightJournal}, nights::{JOURNAL, Nights, Stored, all_in}, results::Results, self_tests::SelfTest, summary::Summary}, scheduling::agenda_tests::agenda, settings::{NightSettings, NightlyOptions, matrix::Matrix}, start, steps::evidence::Evidence};
 
 const CODES: ExitCodes = ExitCodes::EXAMPLE;
 const TARGET: &str = "embedded";
@@ -184,7 +161,7 @@ impl World {
             (Nights::open(&args.out).expect("opened"), vec![tikv(TARGET, build)]);
         let stored = Stored::read(&args.out).expect("readable");
         let mut results =
-            start::begin(&args, &nights, args.header(7), stored, || Ok(Builds::of(&builds)))
+            start::begin(&args, &nights, super::header_of(&args, 7), stored, || Ok(Builds::of(&builds)))
                 .expect("begun");
         results.matrix = matrix();
         results.matrix.keep(shard);

@@ -1,21 +1,8 @@
 //! Begins a nightly run, or resumes the last one if it was interrupted and had tonight's settings,
 //! files and builds.
 
-use super::{
-    NightlyOptions,
-    failing_plans::FailingPlans,
-    journal::{NightHeader, NightJournal},
-    leftovers,
-    named_files::NamedFiles,
-    nights::{Nights, Stored},
-    results::Results,
-    shown,
-    triage::Triaged,
-};
-use crate::{
-    CampaignError,
-    ledger::{Builds, Program, RunOutcome},
-};
+use crate::{CampaignError, ledger::{Builds, Program, RunOutcome}};
+use super::{records::{failing_plans::FailingPlans, journal::{NightHeader, NightJournal}, nights::{Nights, Stored}, results::Results}, settings::{NightlyOptions, named_files::NamedFiles}, shown, steps::leftovers, triage::Triaged};
 use text::words::counted;
 
 /// Returns the results so far. A new nightly run gets `header`. `tonight` returns the builds that its tests would have.
@@ -170,11 +157,8 @@ fn abandoned(results: &Results, why: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use crate::{ledger::{Build, Record}, nightly::{records::bugs::tests::passed, settings::NightSettings}};
     use super::*;
-    use crate::{
-        ledger::{Build, Record},
-        nightly::{NightSettings, bugs::tests::passed},
-    };
 
     #[test]
     fn runs_with_other_settings_or_with_a_clients_libraries_are_not_resumed() {

@@ -1,14 +1,5 @@
-use super::{
-    super::{
-        NightSettings,
-        summary::{Summary, tests::row},
-    },
-    *,
-};
-use crate::{
-    ledger::{RunOutcome, builds::tests::tikv},
-    nightly::bugs::tests::failed,
-};
+use crate::{ledger::{RunOutcome, builds::tests::tikv}, nightly::{records::{bugs::tests::failed, summary::{Summary, tests::row}}, settings::NightSettings}};
+use super::*;
 use tempfile::TempDir;
 
 const NOW: &str = "2027-01-09T04:00:00Z";
@@ -137,7 +128,7 @@ fn a_merge_can_be_repeated_or_completed_but_one_that_passed_lends_no_shard() {
     assert_eq!(folders.merge([valid("1/2")]).exit_code, 2);
     for _ in 0..2 {
         assert_eq!(folders.merge([valid("1/2"), valid("2/2")]).exit_code, 0);
-        assert_eq!(super::super::nights::all_in(&folders.0.path().join("out")).len(), 1);
+        assert_eq!(crate::nightly::records::nights::all_in(&folders.0.path().join("out")).len(), 1);
     }
     assert_lacks(&folders.merge([later(), valid("2/2")]), 2, "has already counted");
 }

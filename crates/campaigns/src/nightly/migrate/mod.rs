@@ -3,19 +3,28 @@
 mod bugs;
 mod earlier_builds;
 mod reproducers;
+mod secrets;
 
 pub use bugs::restore_bugs;
 pub use earlier_builds::add_earlier_builds;
 pub use reproducers::CASE;
+pub use secrets::{has_old_secrets, hide_in_saved_plans};
 
-use super::{matrix::label, settings::NightSettings, summary::Summary};
-use crate::ledger::{Record, Role, RunOutcome, Skip, Skipped, Step, StepReason};
-
+use crate::{ledger::{Record, Role, RunOutcome, Skip, Skipped, Step, StepReason}, old_secrets::OldSecrets};
 use findings::Kind;
+use super::{records::summary::Summary, settings::{NightSettings, flag_text::label}};
+
 
 const AGAIN: &str = "again.";
 /// Only the exit code told that no response was wrong.
 const STUCK: i32 = 3;
+
+/// Replaces the settings that a release stored by their hidden form, and returns what they had.
+pub fn take_secrets(settings: &mut NightSettings) -> OldSecrets {
+    let secrets = OldSecrets::of_settings(&serde_json::json!(settings));
+    *settings = settings.hidden();
+    secrets
+}
 
 /// Gives a row what its release did not store.
 pub fn complete_row(row: &mut Record, settings: &NightSettings) {

@@ -1,20 +1,7 @@
 //! Finds the reproducer of a bug that has no record: in the case of an earlier release, among the
 //! saved plans, or in a journal.
 
-use crate::{
-    earlier_rounds::{EarlierRounds, SMALLEST_PLAN},
-    nightly::{
-        bugs::{Bug, BugView, Reproduced, Reproducer, stem},
-        earlier::PastNight,
-        failing_plans::FailingPlans,
-        folders,
-        journal::NightJournal,
-        nights::JOURNAL,
-        triage::{Search, StoredPlan},
-    },
-    shrink::Wanted,
-    statistics::Runs,
-};
+use crate::{earlier_rounds::{EarlierRounds, SMALLEST_PLAN}, nightly::{records::{bugs::{Bug, BugView, Reproduced, Reproducer, stem}, failing_plans::FailingPlans, folders, journal::NightJournal, nights::{JOURNAL, earlier::PastNight}}, triage::{Search, StoredPlan}}, shrink::Wanted, statistics::Runs};
 use plan::Plan;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::Deserialize;

@@ -4,24 +4,12 @@
 //! It changes no record. Every figure in its result was measured on tonight's builds, apart from the
 //! earlier runs on the same baseline.
 
-use super::{
-    Due, baseline,
-    plans::{Search, StoredPlan},
-    result::{OnBaseline, Reproducer, Triaged},
-};
-use crate::{
-    CampaignError,
-    attempts::{Attempt, Sought, held::Reuse},
-    earlier_rounds::EarlierRounds,
-    ledger::{Build, Found},
-    shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial},
-    statistics::{Comparison, FAILURES, Runs},
-    triggers,
-};
 use checker::Validity;
+use crate::{CampaignError, attempts::{Attempt, Sought, held::Reuse}, earlier_rounds::EarlierRounds, ledger::{Build, Found}, nightly::settings, shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial}, statistics::{Comparison, FAILURES, Runs}, triggers};
 use explain::bug::Shrunk;
 use plan::{Plan, config::Config, kind::Reduction};
 use std::{path::Path, time::Duration};
+use super::{Due, baseline, plans::{Search, StoredPlan}, result::{OnBaseline, Reproducer, Triaged}};
 
 const ATTEMPTS_PER_STEP: u32 = 3;
 /// The runs on fresh clusters that confirm a step, and the most that measure the last one's rate.
@@ -326,7 +314,7 @@ impl Course<'_> {
     }
 
     fn compare(&mut self, baseline: &Config) -> Result<OnBaseline, Stop> {
-        let builds: Vec<_> = baseline::programs(baseline).collect();
+        let builds: Vec<_> = settings::baseline::programs(baseline).collect();
         let defects = baseline.cluster.defects_shown();
         let mut so_far = OnBaseline {
             answer: Comparison::Undecided,

@@ -1,15 +1,10 @@
 //! Puts the results of a triage among the files that CI keeps of a nightly run.
 
-use super::{Due, course::Best, result::Triaged};
-use crate::{
-    CampaignError, bug_report,
-    ledger::{Build, Record},
-    nightly::folders,
-    shrink::{Runner, episodes},
-};
+use crate::{CampaignError, bug_report, ledger::{Build, Record}, nightly::records::folders, shrink::{Runner, episodes}};
 use findings::{Finding, Kind, Severity};
 use run_directory::{RunDirectory, run_archive, write_whole};
 use std::path::Path;
+use super::{Due, course::Best, result::Triaged};
 
 /// The files of one bug in one nightly run.
 pub struct Files<'a> {

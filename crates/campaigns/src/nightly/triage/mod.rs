@@ -18,33 +18,15 @@ pub use plans::{Search, StoredPlan, adopt_search, remove_unused_searches};
 pub use queue::{Due, LIMIT_MS_MIN};
 pub use result::{Line, Reproducer, Triaged};
 
-use super::{
-    bugs::{Bug, Bugs, TestedBuild},
-    folders,
-    journal::NightHeader,
-    matrix::ReadPlan,
-    results::Results,
-    targets::Targets,
-};
-use crate::{
-    CampaignError,
-    attempts::OtherSettings,
-    ledger::{Record, Role, Step},
-    shrink::{Deadline, Runner, Stop},
-};
 use course::Course;
+use crate::{CampaignError, attempts::OtherSettings, ledger::{Record, Role, Step}, shrink::{Deadline, Runner, Stop}};
 use failures::Failures;
 use files::Files;
 use parking_lot::Mutex;
 use plan::config::{Config, hidden_line};
 use queue::Waiting;
-use std::{
-    io::Write,
-    panic::{AssertUnwindSafe, catch_unwind},
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Instant,
-};
+use std::{io::Write, panic::{AssertUnwindSafe, catch_unwind}, path::{Path, PathBuf}, sync::Arc, time::Instant};
+use super::{records::{bugs::{Bug, Bugs, TestedBuild}, folders, journal::NightHeader, results::Results}, settings::{self, matrix::ReadPlan, targets::Targets}};
 
 /// The triage of one nightly run.
 #[derive(Debug)]
@@ -66,7 +48,7 @@ impl Triage {
     /// Takes the user's baseline. The error says why it is left out.
     pub fn set_baseline(&mut self, text: &str, read: ReadPlan<'_>) -> Result<(), String> {
         let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
-        self.baseline = Some(baseline::read(text, read).map_err(unusable)?);
+        self.baseline = Some(settings::baseline::read(text, read).map_err(unusable)?);
         Ok(())
     }
 

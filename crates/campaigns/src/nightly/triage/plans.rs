@@ -4,29 +4,14 @@
 //! the failed `plan.json` and its `rounds/`, and the journal and results of `shrink`. Both may be
 //! somebody else's, so they choose no program.
 
-use crate::{
-    CampaignError,
-    attempts::Sought,
-    earlier_rounds::EarlierRounds,
-    ledger::actions_of,
-    nightly::{
-        bugs::{Bugs, stem},
-        failing_plans::FailingPlans,
-        folders, migrate,
-    },
-    shrink::{JOURNAL, Wanted},
-};
+use crate::{CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, ledger::actions_of, nightly::{migrate, records::{bugs::{Bugs, stem}, failing_plans::FailingPlans, folders}}, shrink::{JOURNAL, Wanted}};
 use findings::Subject;
 use judge::Verdict;
 use plan::Plan;
 use run_directory::{RunDirectory, file_name};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{collections::{BTreeMap, BTreeSet}, fs, path::{Path, PathBuf}};
 
 const SEARCHES: &str = "triage";
 /// A plan with more faults has not been shrunk, so it does not tell which ones its bug needs.

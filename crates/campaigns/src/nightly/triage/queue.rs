@@ -1,22 +1,10 @@
 //! The bugs that a nightly run has yet to triage, in their order, and the time that each gets.
 
-use super::{Search, Triaged};
-use crate::{
-    CampaignError,
-    ledger::{Record, Role, RunOutcome},
-    nightly::{
-        bugs::{Bug, OnTarget, TestedBuild},
-        earlier::name_of,
-        folders,
-        journal::NightJournal,
-        repeats,
-        results::Results,
-        targets::{Origin, Targets},
-    },
-};
+use crate::{CampaignError, ledger::{Record, Role, RunOutcome}, nightly::{records::{bugs::{Bug, OnTarget, TestedBuild}, folders, journal::NightJournal, nights::earlier::name_of, results::Results}, scheduling::repeats, settings::{Origin, targets::Targets}}};
 use findings::{Kind, Severity};
 use run_directory::RunDirectory;
 use std::{path::Path, time::Duration};
+use super::{Search, Triaged};
 
 /// Triage takes a third of the time limit at most, until rounds only repeat their bugs.
 const LIMIT_DIVISOR: u64 = 3;
@@ -231,11 +219,8 @@ fn share_ms(left_ms: u64, bugs: usize, least_ms: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use crate::{ledger::{Build, Found, StepReason}, nightly::records::summary::tests::{results_of, row}};
     use super::*;
-    use crate::{
-        ledger::{Build, Found, StepReason},
-        nightly::summary::tests::{results_of, row},
-    };
 
     #[test]
     fn each_new_bug_is_taken_once_from_the_run_that_showed_it_soonest() {

@@ -1,17 +1,10 @@
 //! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
 
-use super::{Search, StoredPlan};
-use crate::{
-    ledger::{Build, Found, Program},
-    nightly::{bugs::TestedBuild, rows::replay},
-    statistics::{Comparison, Runs},
-};
+use crate::{ledger::{Build, Found, Program}, nightly::records::{bugs::TestedBuild, rows::replay}, statistics::{Comparison, Runs}};
 use explain::bug::Shrunk;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::Path,
-};
+use std::{collections::{BTreeMap, BTreeSet}, path::Path};
+use super::{Search, StoredPlan};
 use text::words::counted;
 
 /// The triage of one bug in one nightly run.

@@ -1,0 +1,158 @@
+//! [`Card`]: the few lines about one bug that the terminal, `summary.md`, the annotations, its issue
+//! and the page all show. What an earlier night has found is marked with its date.
+
+use crate::{ledger::Record, nightly::{records::summary::Summary, triage::{Line, Triaged}}};
+use findings::Kind;
+use std::path::Path;
+use super::{BugView, Moment, State};
+use text::words::counted;
+
+/// The number of runs that are named.
+const NAMED_MAX: usize = 4;
+/// The characters of a sentence about a failure, which fill three lines.
+const SENTENCE_MAX: usize = 270;
+
+/// A bug as one nightly run reports it.
+#[derive(Debug)]
+pub struct Card<'a> {
+    pub bug: &'a BugView,
+    pub lines: Vec<Line>,
+    /// The archives of earlier nights, if tonight has not shown it.
+    pub files: Vec<String>,
+    /// The best command that shows it, and that of a related episode.
+    pub command: Option<String>,
+    pub related: Option<String>,
+    /// The most informative run that showed it tonight.
+    pub row: Option<&'a Record>,
+}
+
+impl<'a> Card<'a> {
+    /// `night` is the folder of the nightly run, as commands should name it.
+    pub fn of(bug: &'a BugView, summary: &'a Summary, night: &Path) -> Self {
+        let labels = if bug.state.has_shown() { &bug.last_labels[..] } else { &[] };
+        let row = labels.first().and_then(|label| summary.row(label));
+        let reproduced = bug.triage.as_ref().filter(|triage| triage.night == summary.name);
+        let reproduced = reproduced.map(|triage| &triage.result);
+        let of_row = row.map(|row| row.reproducer(night)).filter(|command| !command.is_empty());
+        let command = reproduced.and_then(|result| result.command(night)).or(of_row);
+        let mut card = Self {
+            bug,
+            lines: Vec::new(),
+            files: bug.files(night),
+            command: command.or_else(|| bug.command_of_earlier_night(night)),
+            related: reproduced.and_then(|result| result.episode_command(night)),
+            row,
+        };
+        card.add_failure();
+        if bug.state.has_shown() {
+            card.add_runs(summary);
+        }
+        card.add_history();
+        card.add_reproducer(summary);
+        card
+    }
+
+    fn add(&mut self, label: &'static str, text: String) {
+        self.lines.extend((!text.is_empty()).then_some(Line { label, text }));
+    }
+
+    fn add_failure(&mut self) {
+        let BugView { found, symptoms, beside, .. } = self.bug;
+        let age = if self.row.is_some() { "" } else { "(from an earlier night) " };
+        self.add(
+            "what",
+            format!("{age}{}", shortened(found.what.as_ref().unwrap_or(&found.reason))),
+        );
+        if self.row.is_some() {
+            self.add("why?", found.why.as_deref().map_or_default(shortened));
+        }
+        self.add_diagnosis();
+        self.add("also as", symptoms.values().cloned().collect::<Vec<_>>().join(", "));
+        let beside: Vec<_> = beside.values().cloned().collect();
+        if !beside.is_empty() {
+            self.add("see also", format!("a run showed it together with {}", beside.join(", ")));
+        }
+    }
+
+    fn add_diagnosis(&mut self) {
+        let BugView { found, diagnosis, .. } = self.bug;
+        // The runs of earlier releases left no evidence to compare.
+        if found.known || found.lead.is_none() && diagnosis.grounds.is_empty() {
+            return;
+        }
+        // The steps of an episode are its trigger.
+        if !found.has_kind(Kind::Episode) {
+            self.add("trigger", diagnosis.trigger_sentence());
+        }
+        self.add("where", diagnosis.component.map_or("unknown".into(), |own| own.to_string()));
+    }
+
+    fn add_runs(&mut self, summary: &Summary) {
+        let BugView { last_runs, last_labels, .. } = self.bug;
+        if *last_runs == 0 {
+            return self.add("tonight", "no test showed it, but its reproducer still fails".into());
+        }
+        let most = if *last_runs as usize > NAMED_MAX + 1 { NAMED_MAX } else { NAMED_MAX + 1 };
+        let names: Vec<_> =
+            last_labels.iter().take(most).map(|it| summary.short_label(it)).collect();
+        let more = match (*last_runs as usize).saturating_sub(names.len()) {
+            0 => String::new(),
+            count => format!(" and {count} more"),
+        };
+        self.add(
+            "tonight",
+            format!("in {}: {}{more}", counted(*last_runs, "run"), names.join(", ")),
+        );
+    }
+
+    fn add_history(&mut self) {
+        let BugView { state, first, last, nights, runs, .. } = self.bug;
+        if *state != State::New {
+            let times = format!("{} of {}", counted(*runs, "run"), counted(*nights, "night"));
+            self.add("first", format!("{}; in all, {times}", first.words()));
+        }
+        if !state.has_shown() && last != first {
+            self.add("last", last.words());
+        }
+    }
+
+    fn add_reproducer(&mut self, summary: &Summary) {
+        let BugView { key, triage, rate, fixed, unproven, .. } = self.bug;
+        let is_reproduced = triage.as_ref().is_some_and(|triage| triage.night == summary.name);
+        if let Some(triage) = triage.as_ref().filter(|_| is_reproduced) {
+            self.lines.extend(triage.result.lines());
+        } else if let Some(triage) = triage {
+            let plan = triage.result.reproducer.as_ref().map(|report| report.plan.clone());
+            self.add("plan", plan.unwrap_or_default());
+            let runs = rate.unwrap_or_default();
+            let all = counted(runs.all(), "run");
+            self.add("rate", format!("failed in {} of {all} in earlier nights", runs.failed));
+            let baseline = triage.result.baseline.as_ref();
+            let answer = baseline.map(|it| format!("(from an earlier night) {}", it.sentence()));
+            self.add("baseline", answer.unwrap_or_default());
+        }
+        if let Some(proof) = fixed {
+            let runs = counted(proof.runs.valid, "run");
+            let text = format!("its reproducer passed {runs}, the last on {}", proof.on.words());
+            return self.add("proof", text);
+        }
+        for sentence in unproven {
+            self.add("no proof", sentence.clone());
+        }
+        if !is_reproduced && (unproven.is_empty() || triage.is_none()) {
+            let tonight = summary.triage.iter().rfind(|result| result.key == *key);
+            self.lines.extend(tonight.into_iter().flat_map(Triaged::lines));
+        }
+    }
+}
+
+impl Moment {
+    pub fn words(&self) -> String {
+        let on = if self.build.is_empty() { "" } else { ", with " };
+        format!("{}{on}{}", self.began, self.build)
+    }
+}
+
+fn shortened(sentence: &str) -> String {
+    text::words::shortened(sentence, SENTENCE_MAX)
+}

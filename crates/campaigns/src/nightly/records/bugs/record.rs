@@ -1,0 +1,524 @@
+//! [`Bug`]: the record of one bug, and the function from a record and an observation to the next one.
+//!
+//! It is pure, and keeps these invariants:
+//!
+//! - The key never changes, and a reproducer is replaced only by a plan that has failed since.
+//! - Any sign of the bug on a target ends the proof of a fix there.
+//! - Only passes on builds that came after all which showed the bug count towards a fix.
+//! - A run without a verdict changes nothing.
+
+use crate::{ledger::Found, nightly::{settings::Origin, triage::{self, Search, StoredPlan, Triaged}}, statistics::{FAILURES, Runs}};
+use explain::{Trigger, bug::{Diagnosis, Failures, Shrunk}};
+use plan::config::ServerSetting;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use super::{KnownBuilds, TestedBuild, observation::{Event, Observation, Sighting}};
+
+/// The plans of the track record hardly ever miss their bugs, so few passes prove a fix.
+const REGISTERED_PLAN_PASSES: u32 = 5;
+/// The chances that a reproducer gets to fail again, where its passes prove nothing.
+const USUAL_RECHECKS: u32 = 10;
+/// Only the journals of the last nights can come again: after a kill, or in a repeated merge.
+const COUNTED_NIGHTS_MAX: usize = 16;
+/// The most builds and runs that a record remembers.
+const REMEMBERED_MAX: usize = 64;
+
+/// One bug over all nightly runs.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Bug {
+    /// A name that is safe in file names and titles.
+    pub key: String,
+    pub first: Moment,
+    pub shown: Shown,
+    /// The last night in which it showed after it was fixed.
+    pub returned: Option<String>,
+    /// The other names of its failure, and the other bugs of its runs: titles by identity.
+    pub symptoms: BTreeMap<String, String>,
+    pub beside: BTreeMap<String, String>,
+    /// The known issue that its first run was started to show, or under which its reproducer was found.
+    pub issue: Option<String>,
+    /// The names of the saved plans that repeat it. Without one, it is no longer looked for.
+    pub plans: BTreeSet<String>,
+    /// Each list of the user's server settings with which it has shown. Its plans have one of them.
+    pub settings: Vec<Vec<ServerSetting>>,
+    pub search: Option<Search>,
+    pub reproducer: Option<Reproducer>,
+    /// The targets that have shown it.
+    pub targets: Vec<OnTarget>,
+    /// The number of the last observation from each source, for each of its last few nights.
+    pub counted: VecDeque<(String, BTreeMap<String, u64>)>,
+}
+
+/// A night and a build.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Moment {
+    /// The name of the night's directory.
+    pub night: String,
+    pub began: String,
+    pub build: String,
+}
+
+/// How a bug has shown so far.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Shown {
+    /// Its most informative failure in the last night.
+    pub found: Found,
+    pub failures: Failures,
+    pub last: Moment,
+    /// The start of the night that showed it before that one.
+    pub previous: Option<String>,
+    pub nights: u32,
+    pub runs: u32,
+    /// The number of runs that showed it in the last night, and their labels, that of `found` first.
+    pub last_runs: u32,
+    pub last_labels: Vec<String>,
+    pub evidence: Option<Evidence>,
+}
+
+/// The archive of a run that showed a bug.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Evidence {
+    pub night: String,
+    /// Its path in that night's directory.
+    pub archive: String,
+}
+
+/// A plan that has failed on a fresh cluster.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Reproducer {
+    /// `None` for the plan that the track record has for a known bug.
+    pub plan: Option<StoredPlan>,
+    /// Its recent runs on builds on which it has failed.
+    pub runs: Runs,
+    /// The last triage in which it failed.
+    pub triage: Option<Reproduced>,
+    /// How the bug had shown until then. Later failures of its kind may be another bug's.
+    pub shown: Shown,
+}
+
+/// A triage, and the name of its night.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Reproduced {
+    pub night: String,
+    #[serde(flatten)]
+    pub result: Triaged,
+}
+
+/// What one target has shown.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct OnTarget {
+    pub origin: Origin,
+    /// The builds that showed the bug, and those of them on which its reproducer failed.
+    pub(crate) shown_on: VecDeque<TestedBuild>,
+    pub(crate) reproduced_on: VecDeque<TestedBuild>,
+    /// The other builds that the folder knew by then. Earlier releases did not store them.
+    pub(crate) earlier: Option<KnownBuilds>,
+    /// The last build on which it passed.
+    pub passed_on: Option<TestedBuild>,
+    /// The passes of the reproducer on later builds than those on which it failed.
+    pub streak: u32,
+    /// The part of them that came after the bug last showed.
+    pub passes: u32,
+    pub fixed: Option<Fixed>,
+}
+
+/// The proof of a fix.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Fixed {
+    #[serde(flatten)]
+    pub on: Moment,
+    /// The runs of the reproducer since the bug last showed.
+    pub runs: Runs,
+}
+
+impl Bug {
+    /// Returns the record after an observation.
+    #[must_use]
+    pub fn next(mut self, observation: &Observation) -> Self {
+        match &observation.event {
+            Event::Shown(sighting) => self.add_sighting(sighting, observation),
+            Event::RegisteredPlanPassed { .. } => {
+                self.add_runs(Runs { valid: 1, ..Runs::default() }, observation);
+            }
+            Event::Triaged(result) => self.add_triage(result, observation),
+        }
+        self.note_counted(observation);
+        self
+    }
+
+    /// Remembers an observation, so that it does not count again.
+    pub fn note_counted(&mut self, Observation { source, number, at, .. }: &Observation) {
+        self.sources_of(&at.night).insert(source.clone(), *number);
+    }
+
+    /// Returns what it has counted of a night, which from now on is among the counted ones.
+    pub(crate) fn sources_of(&mut self, night: &str) -> &mut BTreeMap<String, u64> {
+        let known = self.counted.iter().position(|(name, _)| name == night);
+        let place = known.unwrap_or_else(|| {
+            if self.counted.len() >= COUNTED_NIGHTS_MAX {
+                self.counted.pop_front();
+            }
+            let place = self.counted.partition_point(|(name, _)| **name < *night);
+            self.counted.insert(place, (night.into(), BTreeMap::new()));
+            place
+        });
+        &mut self.counted[place].1
+    }
+
+    /// Returns the last proof of a fix, if every target has one.
+    pub(crate) fn fixed(&self) -> Option<&Fixed> {
+        let proofs: Option<Vec<_>> = self.targets.iter().map(|it| it.fixed.as_ref()).collect();
+        proofs?.into_iter().max_by_key(|proof| &proof.on.began)
+    }
+
+    /// Returns true if it is neither fixed nor excused.
+    pub(crate) fn is_open(&self) -> bool {
+        !self.shown.found.known && self.fixed().is_none()
+    }
+
+    /// Returns true if its plans run and its triage goes on: it is open, or would be if the user had
+    /// not declared it.
+    pub(crate) fn is_followed(&self) -> bool {
+        self.is_open() || self.shown.found.is_declared() && self.fixed().is_none()
+    }
+
+    /// Returns the user's known issue that excuses it.
+    pub(crate) fn declared_as(&self) -> Option<String> {
+        self.shown.found.is_declared().then(|| self.shown.found.identity.clone())
+    }
+
+    /// Returns true if a failure has its identity, or is one of its symptoms.
+    pub(crate) fn goes_by(&self, found: &Found) -> bool {
+        self.shown.found.has_identity_of(found) || self.symptoms.contains_key(&found.identity)
+    }
+
+    pub fn plan(&self) -> Option<&StoredPlan> {
+        self.reproducer.as_ref()?.plan.as_ref()
+    }
+
+    /// Returns what the search for its reproducer has shown.
+    pub(crate) fn shrunk(&self) -> Option<&Shrunk> {
+        self.last_reproduced()?.shrunk.as_ref()
+    }
+
+    fn last_reproduced(&self) -> Option<&triage::Reproducer> {
+        self.reproducer.as_ref()?.triage.as_ref()?.result.reproducer.as_ref()
+    }
+
+    /// Compares its failures with its reproducer, and with the triggers of runs that passed.
+    pub(crate) fn diagnosis(&self, passed: &[&BTreeSet<Trigger>]) -> Diagnosis {
+        let mut failures = self.shown.failures.clone();
+        if let Some(lead) = self.last_reproduced().and_then(|own| own.found.as_ref()?.lead.as_ref())
+        {
+            failures.add(lead);
+        }
+        Diagnosis::of(failures, passed, self.shrunk())
+    }
+
+    /// Returns true if the explanation of a failure blames an event that the reproducer lacks.
+    pub(crate) fn contradicts(&self, found: &Found) -> bool {
+        let blamed = found.lead.as_ref().and_then(|lead| lead.blamed);
+        blamed.zip(self.shrunk()).is_some_and(|(trigger, shrunk)| !shrunk.has(trigger))
+    }
+
+    /// Returns a rank that is higher for a failure that helps a reader more.
+    pub(crate) fn worth_of(&self, found: &Found) -> impl Ord + use<> {
+        (!self.contradicts(found), found.detail())
+    }
+
+    /// Returns what a target, or the one that it has replaced, has shown.
+    pub fn on(&self, target: &Origin) -> Option<&OnTarget> {
+        Some(&self.targets[self.place_of(target)?])
+    }
+
+    /// Returns the number of passes that prove a fix on a target, if any number does.
+    pub(crate) fn passes_needed(&self, target: &OnTarget) -> Option<u32> {
+        let Reproducer { plan, runs, .. } = self.reproducer.as_ref()?;
+        // After a partial repair, passes on builds that still had the bug show its new rate.
+        let missed = target.streak.saturating_sub(target.passes);
+        let runs = Runs { valid: runs.valid.saturating_add(missed), ..*runs };
+        match plan {
+            Some(_) => runs.passes_for_fix(),
+            None => (runs.valid == 0).then_some(REGISTERED_PLAN_PASSES),
+        }
+    }
+
+    /// Returns how many more passes show that the reproducer no longer fails on a target.
+    fn passes_until_stale(&self, target: &OnTarget) -> Option<u32> {
+        Some(self.reproducer.as_ref()?.runs.passes_for_fix()?.saturating_sub(target.streak))
+    }
+
+    /// Returns how many passes of the reproducer can help on a build: on a later one they prove a
+    /// fix, and on one that has the bug they show that another plan is needed.
+    pub(crate) fn passes_wanted(&self, origin: &Origin, build: &TestedBuild) -> u32 {
+        let wanted = self.on(origin).and_then(|target| {
+            if target.showed_before(build) {
+                Some(self.passes_needed(target)?.saturating_sub(target.passes))
+            } else if target.reproduced_before(build) {
+                self.passes_until_stale(target)
+            } else {
+                None
+            }
+        });
+        wanted.unwrap_or(USUAL_RECHECKS).max(1)
+    }
+
+    /// Returns true if the reproducer is of no more use after the passes of a triage.
+    pub(crate) fn needs_new_plan(&self, origin: &Origin, result: &Triaged) -> bool {
+        self.on(origin).is_some_and(|target| match self.passes_until_stale(target) {
+            Some(passes) => {
+                result.rechecked.valid >= passes && target.reproduced_before(&result.tested)
+            }
+            None => result.rechecked.valid > 0,
+        })
+    }
+
+    /// Returns true if tests show the bug on a target, and its reproducer no longer does.
+    pub(crate) fn is_stale_on(&self, target: &Origin) -> bool {
+        let own = self.on(target).filter(|own| own.fixed.is_none());
+        own.is_some_and(|own| self.passes_until_stale(own) == Some(0))
+    }
+
+    /// Returns true if a triage has found a reproducer of another bug with the same symptom.
+    /// `self` has counted that triage. An identity that names a cause is always one bug.
+    pub(crate) fn is_mistaken_for(&self, result: &Triaged, target: &Origin) -> bool {
+        self.is_stale_on(target) && !self.shown.found.names_cause() && result.has_reliable_plan()
+    }
+
+    /// Takes out the failures on a target since the reproducer last failed, as a bug with this key.
+    pub(crate) fn split_off(&mut self, key: String, observation: &Observation) -> Self {
+        let at = &observation.at;
+        let own = self.reproducer.as_ref().map_or_default(|it| it.shown.clone());
+        let shown = std::mem::replace(&mut self.shown, own);
+        let runs = shown.runs.saturating_sub(self.shown.runs);
+        let mut plans = std::mem::take(&mut self.plans);
+        self.plans.extend(plans.take(&self.key));
+        self.search = None;
+        if let Some(place) = self.place_of(&observation.origin) {
+            let target = &mut self.targets[place];
+            target.shown_on.clone_from(&target.reproduced_on);
+            target.passes = target.streak;
+            let runs = Runs { valid: target.streak, ..Runs::default() };
+            target.fixed = Some(Fixed { on: at.clone(), runs });
+        }
+        let failures = shown.failures.since(&self.shown.failures);
+        let shown = Shown { previous: None, nights: 1, runs, failures, ..shown };
+        let issue = self.issue.clone();
+        let settings = self.settings.clone();
+        Self { key, first: at.clone(), shown, issue, plans, settings, ..Self::default() }
+    }
+
+    fn place_of(&self, target: &Origin) -> Option<usize> {
+        self.targets.iter().position(|own| own.origin.is_now(target))
+    }
+
+    /// Notes that the bug has shown, and returns its target's part of the record.
+    fn showed(&mut self, observation: &Observation) -> &mut OnTarget {
+        let Observation { at, origin, build, .. } = observation;
+        if self.fixed().is_some_and(|proof| proof.on.night != at.night) {
+            self.returned = Some(at.night.clone());
+        }
+        self.note_settings(&observation.settings);
+        let shown = &mut self.shown;
+        if shown.nights == 0 {
+            self.first = at.clone();
+        }
+        if shown.nights == 0 || shown.last.night != at.night {
+            shown.previous = (shown.nights > 0).then(|| shown.last.began.clone());
+            shown.nights = shown.nights.saturating_add(1);
+            shown.last = at.clone();
+            shown.last_runs = 0;
+            shown.last_labels.clear();
+        }
+        let place = self.place_of(origin).unwrap_or_else(|| {
+            self.targets.push(OnTarget::default());
+            self.targets.len() - 1
+        });
+        let target = &mut self.targets[place];
+        target.origin = origin.clone();
+        target.note_earlier(build, &observation.known);
+        remember(&mut target.shown_on, build.clone());
+        target.passes = 0;
+        // The passes that proved a fix say nothing about the build that has the bug again.
+        if target.fixed.take().is_some() {
+            target.streak = 0;
+        }
+        target
+    }
+
+    fn note_settings(&mut self, settings: &[ServerSetting]) {
+        // An earlier release may have stored its plans with any settings.
+        if self.settings.is_empty() && self.shown.nights > 0 {
+            self.settings.push(Vec::new());
+        }
+        if !self.settings.iter().any(|known| known == settings) {
+            // The first list stays, because the oldest plan has it.
+            self.settings.truncate(REMEMBERED_MAX - 1);
+            self.settings.push(settings.to_vec());
+        }
+    }
+
+    fn add_sighting(&mut self, sighting: &Sighting, observation: &Observation) {
+        let Sighting { found, label, .. } = sighting;
+        let showed_on = self.targets.iter().flat_map(|target| &target.shown_on);
+        let is_old_build = !observation.build.is_later_than(showed_on);
+        if found.known && found.covers.is_none() && self.fixed().is_some() && is_old_build {
+            // A known bug stays fixed if an old build is tested again.
+            return;
+        }
+        let is_reproducer = sighting.repeats.as_ref() == Some(&self.key) && self.plan().is_some();
+        let target = self.showed(observation);
+        if is_reproducer {
+            // Its passes as a test do not count, so neither does this failure in its rate.
+            remember(&mut target.reproduced_on, observation.build.clone());
+            let missed = Runs { valid: std::mem::take(&mut target.streak), ..Runs::default() };
+            self.add_to_rate(missed);
+        }
+        let is_better = sighting.archive.is_some()
+            && found.known == self.shown.found.known
+            && self.worth_of(found) > self.worth_of(&self.shown.found);
+        let shown = &mut self.shown;
+        if let Some(lead) = &found.lead {
+            shown.failures.add(lead);
+        }
+        let is_other_name = shown.runs > 0 && shown.found.is_other_name(found);
+        if is_other_name {
+            self.symptoms.insert(found.identity.clone(), found.title.clone());
+        }
+        if shown.last_runs == 0 || is_better || shown.found.known && !found.known {
+            let name = if is_other_name { &shown.found } else { found };
+            shown.found = Found {
+                identity: name.identity.clone(),
+                title: name.title.clone(),
+                ..found.clone()
+            };
+        }
+        if shown.runs == 0 {
+            self.issue.clone_from(&sighting.issue);
+        }
+        shown.runs = shown.runs.saturating_add(1);
+        shown.last_runs = shown.last_runs.saturating_add(1);
+        let place = if is_better { 0 } else { shown.last_labels.len() };
+        shown.last_labels.insert(place, label.clone());
+        shown.last_labels.truncate(REMEMBERED_MAX);
+        let night = &observation.at.night;
+        if let Some(archive) = sighting.archive.clone()
+            && (is_better || shown.evidence.as_ref().is_none_or(|last| last.night != *night))
+        {
+            shown.evidence = Some(Evidence { night: night.clone(), archive });
+        }
+        self.beside.extend(sighting.beside.clone());
+        self.plans.extend(sighting.plan.clone());
+        if sighting.is_registered_plan && self.plan().is_none() {
+            self.reproducer.get_or_insert_default();
+            self.add_runs(Runs { failed: 1, ..Runs::default() }, observation);
+        }
+    }
+
+    /// Counts runs of the reproducer on fresh clusters.
+    fn add_runs(&mut self, runs: Runs, observation: &Observation) {
+        let Observation { at, origin, build, .. } = observation;
+        let place = self.place_of(origin);
+        let mut measured = Runs { unknown: 0, ..runs };
+        if runs.failed > 0 {
+            let target = self.showed(observation);
+            remember(&mut target.reproduced_on, build.clone());
+            measured.valid = runs.valid.saturating_add(std::mem::take(&mut target.streak));
+        } else {
+            let Some(place) = place else { return };
+            let target = &mut self.targets[place];
+            target.passed_on = Some(build.clone());
+            if !target.reproduced_on.iter().any(|failed| build.is_same(failed)) {
+                return self.add_passes(place, runs.valid, at, build);
+            }
+        }
+        self.add_to_rate(measured);
+    }
+
+    fn add_to_rate(&mut self, runs: Runs) {
+        if let Some(reproducer) = &mut self.reproducer {
+            reproducer.runs = reproducer.runs.followed_by(runs);
+        }
+    }
+
+    fn add_passes(&mut self, place: usize, passes: u32, at: &Moment, build: &TestedBuild) {
+        let target = &mut self.targets[place];
+        if passes == 0 || !target.reproduced_before(build) {
+            return;
+        }
+        target.streak = target.streak.saturating_add(passes);
+        if !target.showed_before(build) {
+            return;
+        }
+        target.passes = target.passes.saturating_add(passes);
+        let needed = self.passes_needed(&self.targets[place]);
+        let target = &mut self.targets[place];
+        if needed.is_some_and(|needed| target.passes >= needed) {
+            let runs = Runs { valid: target.passes, ..Runs::default() };
+            target.fixed.get_or_insert(Fixed { on: at.clone(), runs });
+        }
+    }
+
+    fn add_triage(&mut self, result: &Triaged, observation: &Observation) {
+        // Shards work side by side, so the record may have got another reproducer meanwhile.
+        let own_id = self.plan().map(|plan| &plan.id);
+        let is_current = own_id.is_none() || own_id == result.rechecked_plan.as_ref();
+        if is_current && own_id.is_some() {
+            self.add_runs(result.rechecked, observation);
+        }
+        let is_stale = self.is_stale_on(&observation.origin);
+        if result.recurred && !is_stale {
+            self.showed(observation);
+        }
+        if !is_current {
+            return;
+        }
+        self.search = result.search.clone().or(self.search.take());
+        let Some(report) = &result.reproducer else { return };
+        if let Some(plan) = &result.plan {
+            let is_successor = self.shown.found.names_cause() && result.has_reliable_plan();
+            if is_stale && !is_successor {
+                return;
+            }
+            self.reproducer =
+                Some(Reproducer { plan: Some(plan.clone()), ..Reproducer::default() });
+            self.issue = self.declared_as().or(self.issue.take());
+            for target in &mut self.targets {
+                target.reproduced_on.clear();
+                target.streak = 0;
+                target.passes = 0;
+            }
+            self.add_runs(report.runs, observation);
+        }
+        if let Some(reproducer) = &mut self.reproducer {
+            let night = observation.at.night.clone();
+            reproducer.triage = Some(Reproduced { night, result: result.without_plan() });
+            reproducer.shown = self.shown.clone();
+            self.plans = BTreeSet::from([self.key.clone()]);
+        }
+    }
+}
+
+impl Triaged {
+    /// Returns true if it has found a new plan, and measured its rate.
+    fn has_reliable_plan(&self) -> bool {
+        let runs = self.reproducer.as_ref().map_or_default(|report| report.runs);
+        self.plan.is_some() && runs.failed >= FAILURES
+    }
+}
+
+fn remember<T: PartialEq>(recent: &mut VecDeque<T>, item: T) {
+    recent.retain(|earlier| *earlier != item);
+    recent.push_back(item);
+    if recent.len() > REMEMBERED_MAX {
+        recent.pop_front();
+    }
+}

@@ -1,0 +1,258 @@
+//! [`BugView`]: a record as one nightly run sees it, which is an entry of `bugs` in `summary.json`.
+//! Every report is made from these. Pure.
+
+use crate::{ledger::{Found, Record, RunOutcome}, nightly::{settings::{NightSettings, Origin}, triage::Triaged}, statistics::Runs};
+use explain::bug::Diagnosis;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use super::{Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild, links::Links, record::{Evidence, Fixed}};
+
+/// The most bugs without news that a summary lists.
+const QUIET_MAX: usize = 50;
+
+/// What a night says about a bug, the most urgent first.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum State {
+    #[default]
+    New,
+    /// It showed after it was fixed.
+    Back,
+    Ongoing,
+    /// It did not show, which proves nothing.
+    NotSeen,
+    /// Its reproducer passed so often on later builds that its rate would have shown.
+    Fixed,
+}
+
+/// One bug in a summary. [`Bug`] explains the fields that it shares.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct BugView {
+    pub key: String,
+    #[serde(flatten)]
+    pub found: Found,
+    pub diagnosis: Diagnosis,
+    pub symptoms: BTreeMap<String, String>,
+    pub beside: BTreeMap<String, String>,
+    pub state: State,
+    pub first: Moment,
+    pub last: Moment,
+    pub nights: u32,
+    pub runs: u32,
+    pub last_runs: u32,
+    pub last_labels: Vec<String>,
+    pub evidence: Option<Evidence>,
+    pub triage: Option<Reproduced>,
+    pub plans: BTreeSet<String>,
+    /// Its files in the folder of nights, if it did not show.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub links: Option<Links>,
+    /// The runs of its reproducer on builds that had the bug.
+    pub rate: Option<Runs>,
+    pub fixed: Option<Fixed>,
+    /// Why a bug that did not show is not fixed, and what to do.
+    pub unproven: Vec<String>,
+}
+
+/// What a view needs to know of its nightly run.
+pub struct Tonight<'a> {
+    /// The names of its directory, and of those of the recent nights.
+    pub name: &'a str,
+    pub recent: BTreeSet<&'a str>,
+    pub settings: &'a NightSettings,
+    pub rows: &'a [Record],
+    pub triage: &'a [Triaged],
+}
+
+impl State {
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::New => "new",
+            Self::Back => "back",
+            Self::Ongoing => "ongoing",
+            Self::NotSeen => "not seen",
+            Self::Fixed => "fixed",
+        }
+    }
+
+    /// Returns true if the bug showed in the night.
+    pub(crate) fn has_shown(self) -> bool {
+        self < Self::NotSeen
+    }
+}
+
+impl Bug {
+    /// Returns its state in the night of this name.
+    pub fn state(&self, night: &str) -> State {
+        if self.fixed().is_some() {
+            State::Fixed
+        } else if self.shown.last.night != night {
+            State::NotSeen
+        } else if self.first.night == night {
+            State::New
+        } else if self.returned.as_deref() == Some(night) {
+            State::Back
+        } else {
+            State::Ongoing
+        }
+    }
+}
+
+impl Bugs {
+    /// Returns the bugs that are still looked for or had news in a recent night, the most urgent
+    /// first, and the number of those that had to be left out.
+    pub fn views(&self, tonight: &Tonight<'_>) -> (Vec<BugView>, usize) {
+        let news_in = |bug: &'_ Bug| bug.fixed().map_or(&bug.shown.last, |proof| &proof.on).clone();
+        let is_listed = |bug: &&Bug| {
+            let night = news_in(bug).night;
+            let is_recent = night == tonight.name || tonight.recent.contains(&*night);
+            is_recent || bug.is_followed() && !bug.plans.is_empty()
+        };
+        let (news, mut quiet): (Vec<_>, Vec<_>) =
+            self.0.values().filter(is_listed).partition(|bug| news_in(bug).night == tonight.name);
+        quiet.sort_by_cached_key(|bug| {
+            std::cmp::Reverse((!bug.shown.found.known, news_in(bug).began))
+        });
+        let left_out = quiet.iter().skip(QUIET_MAX).filter(|bug| bug.is_open()).count();
+        quiet.truncate(QUIET_MAX);
+        let mut all: Vec<_> = news.into_iter().chain(quiet).map(|bug| tonight.view(bug)).collect();
+        all.sort_by_key(|view| (view.found.known, view.state, view.found.severity));
+        (all, left_out)
+    }
+}
+
+impl BugView {
+    /// Returns true if it is neither fixed nor excused.
+    pub fn is_open(&self) -> bool {
+        !self.found.known && self.state != State::Fixed
+    }
+
+    /// Returns true if it showed in this night, or was fixed in it.
+    pub fn is_news_of(&self, night: &str) -> bool {
+        self.state.has_shown() || self.fixed.as_ref().is_some_and(|proof| proof.on.night == night)
+    }
+}
+
+impl Tonight<'_> {
+    fn view(&self, bug: &Bug) -> BugView {
+        let state = bug.state(self.name);
+        let shown = bug.shown.clone();
+        let unproven = if state == State::NotSeen { self.unproven(bug) } else { Vec::new() };
+        BugView {
+            key: bug.key.clone(),
+            found: self.best_failure(bug),
+            diagnosis: self.diagnosis(bug),
+            symptoms: bug.symptoms.clone(),
+            beside: bug.beside.clone(),
+            state,
+            first: bug.first.clone(),
+            last: shown.last,
+            nights: shown.nights,
+            runs: shown.runs,
+            last_runs: shown.last_runs,
+            last_labels: shown.last_labels,
+            evidence: shown.evidence,
+            triage: bug.reproducer.as_ref().and_then(|reproducer| reproducer.triage.clone()),
+            plans: bug.plans.clone(),
+            links: None,
+            rate: bug.reproducer.as_ref().map(|reproducer| reproducer.runs),
+            fixed: bug.fixed().cloned(),
+            unproven,
+        }
+    }
+
+    /// Returns the bug's failure in the words of its most informative run, which may be a run of
+    /// tonight's reproducer.
+    fn best_failure(&self, bug: &Bug) -> Found {
+        let mut found = bug.shown.found.clone();
+        let triage = bug.reproducer.as_ref().and_then(|reproducer| reproducer.triage.as_ref());
+        if let Some(Reproduced { night, result }) = triage
+            && night == self.name
+            && let Some(own) = result.reproducer.as_ref().and_then(|own| own.found.clone())
+            && bug.worth_of(&own) >= bug.worth_of(&found)
+        {
+            let Found { reason, what, why, example, lead, .. } = own;
+            found = Found { reason, what, why, example, lead, ..found };
+        }
+        if bug.contradicts(&found) {
+            found.reason = found.what.clone().unwrap_or(found.reason);
+            found.why = None;
+            found.example.clear();
+        }
+        found
+    }
+
+    /// Only a night that shows a bug has passing runs to compare with.
+    fn diagnosis(&self, bug: &Bug) -> Diagnosis {
+        let has_passed = |row: &&Record| {
+            matches!(row.outcome, RunOutcome::Valid | RunOutcome::Known)
+                && bug.state(self.name).has_shown()
+                && bug.on(&Origin::named(self.settings, &row.step.target)).is_some()
+        };
+        let passed = self.rows.iter().filter(has_passed).filter_map(|row| row.triggers.as_ref());
+        bug.diagnosis(&passed.collect::<Vec<_>>())
+    }
+
+    fn unproven(&self, bug: &Bug) -> Vec<String> {
+        if bug.shown.found.known && !bug.shown.found.is_declared() {
+            let has_rate = bug.targets.iter().all(|target| bug.passes_needed(target).is_some());
+            let why = "no plan has always shown it here; once you have fixed it, pass --fixed";
+            return Vec::from_iter((!has_rate).then(|| why.into()));
+        }
+        if bug.plans.is_empty() {
+            return vec!["no saved plan repeats it, so nothing can prove a fix".into()];
+        }
+        let files: Vec<_> =
+            bug.plans.iter().map(|name| format!("failing-plans/{name}.plan.json")).collect();
+        let give_up = format!(
+            "to give up on it, delete {} in the folder of nights, and close its issue",
+            files.join(" and ")
+        );
+        if bug.plan().is_none() {
+            return vec![format!("it has no reproducer, so nothing can prove a fix; {give_up}")];
+        }
+        let sentence = |target: &OnTarget| {
+            let why = self.lack_of_proof(bug, target, &give_up);
+            if bug.targets.len() > 1 { format!("{}: {why}", target.origin.text()) } else { why }
+        };
+        bug.targets.iter().filter(|target| target.fixed.is_none()).map(sentence).collect()
+    }
+
+    fn lack_of_proof(&self, bug: &Bug, target: &OnTarget, give_up: &str) -> String {
+        let Some(number) = target.origin.successor(&self.settings.targets) else {
+            return format!("the target that showed it is not in the settings; {give_up}");
+        };
+        let name = self.settings.target_name(number);
+        let triage = self.triage.iter().rfind(|it| it.key == bug.key && it.target == name);
+        let row = self.rows.iter().rfind(|row| row.kind.is_run() && row.step.target == name);
+        let of_row = row.map(|row| TestedBuild::of(&row.builds, &row.defects));
+        if let Some(build) = triage.map(|result| result.tested.clone()).or(of_row) {
+            if target.shown_on.iter().any(|failed| build.is_same(failed)) {
+                return "this very build has shown it, so only a later one can prove a fix".into();
+            }
+            if !build.is_later_than(&target.shown_on) {
+                return format!(
+                    "a later version has shown it, so this one cannot prove a fix; test that version or a higher one, or, {give_up}"
+                );
+            }
+            if !target.showed_before(&build) {
+                return format!(
+                    "this build, or a part of it, was tested before the bug showed, so it cannot prove a fix; test a later one, or, {give_up}"
+                );
+            }
+        }
+        let Some(needed) = bug.passes_needed(target) else {
+            return format!("its reproducer fails too rarely to prove a fix; {give_up}");
+        };
+        let rest = match triage {
+            Some(Triaged { undecided: Some(why), .. }) => format!("a run decided nothing: {why}"),
+            Some(_) => "later nightly runs add the rest".into(),
+            None => "only triage adds to them, and it has not run tonight".into(),
+        };
+        format!(
+            "its reproducer has {} of the {needed} passes that prove a fix; {rest}",
+            target.passes
+        )
+    }
+}

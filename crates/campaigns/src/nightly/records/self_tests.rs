@@ -1,0 +1,104 @@
+//! The tries of a nightly run's self-test, and what they mean for its other rows.
+
+use crate::ledger::{Record, Role, RunOutcome, SelfTestExtent};
+use super::journal::NightHeader;
+use text::shell::shell_command;
+
+/// The self-test needs some luck to catch a defect, so it has a second try.
+const TRIES: u64 = 2;
+
+/// One try of the self-test.
+#[derive(Debug, Clone, Copy)]
+pub struct SelfTest {
+    /// Counted from 1.
+    pub number: u64,
+    pub seed: u64,
+    pub extent: SelfTestExtent,
+}
+
+impl SelfTest {
+    /// Returns the try that is due after these rows.
+    pub fn next(header: &NightHeader, rows: &[Record]) -> Option<Self> {
+        let tries: Vec<_> = rows.iter().filter(|it| is_try(it)).collect();
+        let number = tries.len() as u64 + 1;
+        // Only an escape is tried again: a false positive or an error is not a matter of luck.
+        let is_due = tries.last().is_none_or(|row| row.outcome == RunOutcome::Unknown);
+        let (seed, extent) =
+            (header.seed.wrapping_add(number - 1), header.settings.self_test_extent());
+        (is_due && number <= TRIES).then_some(Self { number, seed, extent })
+    }
+
+    pub(crate) fn arguments(self) -> Vec<String> {
+        let words = ["self-test"].into_iter().chain(self.extent.flag());
+        words.map(str::to_owned).chain(["--seed".into(), self.seed.to_string()]).collect()
+    }
+
+    /// Returns its row before it has run.
+    pub fn row(self) -> Record {
+        let row = Record::new(format!("self-test-{}", self.number), Role::SelfTest.into());
+        let command = format!("jepsen-tikv {}", shell_command(self.arguments()));
+        Record { command, seed: Some(self.seed), ..row }
+    }
+}
+
+fn is_try(row: &Record) -> bool {
+    row.step.role == Role::SelfTest
+}
+
+/// Returns the try that counts.
+pub fn last(rows: &[Record]) -> Option<&Record> {
+    rows.iter().rfind(|it| is_try(it))
+}
+
+/// Returns true if the tester showed tonight that it catches defects.
+pub fn trusted(rows: &[Record]) -> bool {
+    last(rows).is_some_and(|row| row.outcome == RunOutcome::Valid)
+}
+
+/// Returns true for a try that a later one has made up for.
+pub fn was_retried(row: &Record, rows: &[Record]) -> bool {
+    is_try(row) && row.outcome != RunOutcome::Valid && trusted(rows)
+}
+
+/// Returns the sentence about a tester that is not trusted; `None` if it is trusted.
+pub fn distrust(rows: &[Record]) -> Option<&'static str> {
+    match last(rows) {
+        _ if trusted(rows) => None,
+        Some(_) => Some("the self-test did not pass, so no run is reported as valid"),
+        None => Some("the self-test did not finish, so no run is reported as valid"),
+    }
+}
+
+/// Returns a row with its outcome lowered from valid to unknown if the tester is not trusted.
+pub fn believed(mut row: Record, is_trusted: bool) -> Record {
+    if !is_trusted && !is_try(&row) && row.outcome == RunOutcome::Valid {
+        row.outcome = RunOutcome::Unknown;
+        row.reasons.push(
+            "no violation was found, but the self-test did not pass, so the result cannot be trusted".into(),
+        );
+    }
+    row
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{ledger::StepReason, nightly::records::summary};
+    use super::*;
+
+    #[test]
+    fn without_trust_nothing_is_valid_and_nothing_else_changes() {
+        let row = |kind, outcome| summary::tests::row("a", kind, outcome, Some(0));
+        for kind in [StepReason::Matrix, StepReason::EarlierFailure] {
+            let doubted = believed(row(kind, RunOutcome::Valid), false);
+            assert_eq!(doubted.outcome, RunOutcome::Unknown);
+            assert!(doubted.reason().contains("self-test"), "{}", doubted.reason());
+            assert_eq!(believed(row(kind, RunOutcome::Valid), true).outcome, RunOutcome::Valid);
+            assert_eq!(
+                believed(row(kind, RunOutcome::Invalid), false).outcome,
+                RunOutcome::Invalid
+            );
+        }
+        let passed = believed(row(StepReason::SelfTest, RunOutcome::Valid), false);
+        assert_eq!(passed.outcome, RunOutcome::Valid);
+    }
+}

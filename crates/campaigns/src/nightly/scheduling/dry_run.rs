@@ -1,0 +1,248 @@
+//! `nightly --dry-run`: the steps that a nightly run would take if all of them passed.
+
+use crate::{CampaignError, agenda::{Agenda, Share, Test}, ledger::{Record, Role, RunOutcome, Skip, Skipped}, nightly::{records::{journal::NightHeader, rows::clock_ms, self_tests::SelfTest, summarize::goals}, settings::{NightSettings, matrix::Matrix}, views::markdown}};
+use plan::{Plan, config::value_name};
+use std::collections::BTreeMap;
+use text::words::counted;
+
+const FAULTS_SHOWN: usize = 4;
+
+/// The expected course of a nightly run.
+pub struct Forecast {
+    /// A row for each step, with its estimated time, in the order of their ends.
+    pub rows: Vec<Record>,
+    /// The tests that were left, in the order of their starts.
+    pub turns: Vec<Turn>,
+    pub skipped: Vec<Skipped>,
+    jobs: usize,
+}
+
+/// A test, and the job that takes it.
+pub struct Turn {
+    pub job: usize,
+    pub test: Test,
+}
+
+impl Forecast {
+    /// Follows the agenda to its end, after these rows.
+    pub fn of(
+        agenda: &mut Agenda,
+        header: &NightHeader,
+        mut rows: Vec<Record>,
+    ) -> Result<Self, CampaignError> {
+        if let Some(it) = SelfTest::next(header, &rows) {
+            let row = passed(it.row(), it.extent.usual_ms());
+            agenda.learn(row.ended(), None);
+            rows.push(row);
+        }
+        let mut turns: Vec<Turn> = Vec::new();
+        // The last turn of each job, by the time at which the job is free.
+        let mut jobs: BTreeMap<(u64, usize), Option<usize>> =
+            (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
+        while let Some(((now_ms, job), last)) = jobs.pop_first() {
+            if let Some(Turn { test, .. }) = last.map(|at| &turns[at]) {
+                let row = passed(Record::of_test(test), estimate_ms(test));
+                agenda.learn(row.ended(), Some(&test.cell));
+                rows.push(Record { ended_after_s: Some(now_ms as f64 / 1e3), ..row });
+            }
+            if let Some(test) = agenda.next(job, now_ms)? {
+                jobs.insert((now_ms + estimate_ms(&test), job), Some(turns.len()));
+                turns.push(Turn { job, test });
+            }
+        }
+        Ok(Self { rows, turns, skipped: agenda.take_skipped(), jobs: agenda.jobs() })
+    }
+
+    /// Prints the steps, and what is left out.
+    pub fn print(&self, matrix: &Matrix, settings: &NightSettings) {
+        let width = self.rows.iter().map(|it| settings.short_label(it).len()).fold(22, usize::max);
+        let print = |time: &str, job: &str, label: &str, contents: &str| {
+            let job = if self.jobs > 1 { format!("{job:>3}  ") } else { String::new() };
+            text::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
+        };
+        print("about", "job", "run", "");
+        for row in self.rows.iter().filter(|it| it.step.role == Role::SelfTest) {
+            match row.reason() {
+                "" => print(&format!("{:.0} s", row.seconds), "1", &row.label, ""),
+                reused => print("0 s", "", &format!("{} ({reused})", row.label), ""),
+            }
+        }
+        for Turn { job, test } in &self.turns {
+            let is_probe = test.step.is_new_test() && test.cell.is_probe();
+            let contents = if is_probe { contents(&test.cell.plan) } else { String::new() };
+            let time = format!("{} s", estimate_ms(test) / 1_000);
+            print(
+                &time,
+                &(job + 1).to_string(),
+                &settings.short_label(&Record::of_test(test)),
+                &contents,
+            );
+        }
+        match markdown::rounds(&self.rows, "would take") {
+            Some(sentence) => text::result(sentence),
+            None if matrix.rounds.is_empty() => {}
+            None => text::result("no round would fit in the time limit"),
+        }
+        let mut reasons = BTreeMap::<Skip, usize>::new();
+        for it in self.skipped.iter().cloned().chain(matrix.skipped()) {
+            *reasons.entry(it.reason).or_default() += 1;
+        }
+        for (reason, count) in reasons {
+            let reason = match reason {
+                Skip::NoTime => "would not fit in the time limit".into(),
+                Skip::NoShare => {
+                    "would not fit in the time for earlier failures and known issues".into()
+                }
+                other => other.to_string(),
+            };
+            text::result(format_args!("{} {reason}", counted(count, "plan")));
+        }
+        if settings.client_command.is_some() {
+            text::result("the client program will get only those of its tests that it supports");
+        }
+    }
+
+    /// Names the standard tests and the user's values that would not run.
+    pub fn warn_of_untested(&self, settings: &NightSettings) {
+        let standard = self.skipped.iter().filter(|it| it.step.role == Role::StandardTest);
+        let standard = standard.map(|it| format!("the standard test on {}", it.step.target));
+        let values = goals::values(settings).into_iter();
+        let values = values.filter(|it| !self.rows.iter().any(|row| it.is_tested_by(row)));
+        for name in standard.chain(values.map(|it| it.name)) {
+            text::note(format_args!("warning: without a run for {name}, the exit code is 2"));
+        }
+    }
+}
+
+fn estimate_ms(test: &Test) -> u64 {
+    test.cell.time_ms + Share::of(&test.step).assumed_overhead_ms()
+}
+
+fn passed(row: Record, took_ms: u64) -> Record {
+    Record { outcome: RunOutcome::Valid, seconds: took_ms as f64 / 1e3, ..row }
+}
+
+/// A probe's workload and faults.
+fn contents(plan: &Plan) -> String {
+    if plan.traits().own_workload == plan::kind::ADMIN.own_workload {
+        return "admin: restarts, elections".into();
+    }
+    let faults =
+        plan.config.nemesis.faults.iter().map(String::as_str).filter(|it| !it.contains('@'));
+    let mut parts: Vec<_> = plan.traits().flag.into_iter().chain(faults).collect();
+    parts.extend(plan.has_fault(plan::Fault::is_stall).then_some("stall"));
+    if parts.len() > FAULTS_SHOWN {
+        parts.splice(FAULTS_SHOWN - 1.., ["…"]);
+    }
+    let faults = if parts.is_empty() { "no faults".into() } else { parts.join(", ") };
+    format!("{}: {faults}", value_name(&plan.config.workload.name))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{known::KnownIssue, ledger::{SelfTestExtent, StepReason}, nightly::{records::{failing_plans::FailingPlans, nights::earlier::Earlier}, scheduling::agenda_tests::{agenda, past}, settings::{Span, matrix::combine}}};
+    use plan::config::Config;
+    use std::{collections::BTreeSet, path::Path};
+    use super::*;
+
+    fn read(_: &[String]) -> Result<Plan, String> {
+        Plan::draw(Config { time_ms: 60_000, ..Config::default() }).map_err(|it| it.to_string())
+    }
+
+    fn sweep(minutes: u64) -> NightSettings {
+        let (budget, targets) = (Span { ms: minutes * 60_000 }, vec!["embedded".into()]);
+        NightSettings { budget, targets, sweep: Some(true), ..NightSettings::default() }
+    }
+
+    fn night(settings: NightSettings, before: &[Vec<Record>], out: &Path) -> Vec<Record> {
+        let (past, mut matrix) = (past(before), combine(&settings, 1, &read).expect("a sweep"));
+        let (earlier, header) = (Earlier::of(&past), NightHeader::now(1, settings));
+        matrix.longest_waiting_first(|label| earlier.last_run(label));
+        let mut agenda = agenda((&header, &[]), &matrix, (&past, out), &read);
+        Forecast::of(&mut agenda, &header, Vec::new()).expect("a forecast").rows
+    }
+
+    #[test]
+    fn four_fifths_of_any_limit_go_to_new_tests() {
+        let issue = |number: u32| {
+            let (name, shown_by) = (number.to_string(), Some(String::new()));
+            KnownIssue { name, shown_by, ..KnownIssue::default() }
+        };
+        for self_test in [SelfTestExtent::Auto, SelfTestExtent::Whole] {
+            for minutes in [1, 2, 5, 9, 30, 60, 180] {
+                let known_issues = (0..40).map(issue).collect();
+                let settings = NightSettings { self_test, known_issues, ..sweep(minutes) };
+                let rows = night(settings, &[], Path::new("none"));
+                let new = rows.iter().filter(|it| it.kind.is_new_test());
+                let share = new.map(|it| it.seconds).sum::<f64>() / (minutes * 60) as f64;
+                assert!((0.8..=1.0).contains(&share), "{minutes} minutes: {share}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_budget_of_a_shard_starts_after_its_self_test() {
+        let rows = [StepReason::SelfTest, StepReason::Matrix]
+            .map(|kind| crate::nightly::records::summary::tests::row("a", kind, RunOutcome::Valid, None));
+        for (shard, used_ms) in [("1/1", 25_000), ("1/2", 12_500)] {
+            let mut header = NightHeader::now(7, sweep(60));
+            header.shard = shard.parse().expect("a shard");
+            let agenda =
+                agenda((&header, &rows), &Matrix::default(), (&[], Path::new("none")), &read);
+            assert_eq!(agenda.used_ms(clock_ms(&rows)), used_ms, "{shard}");
+        }
+    }
+
+    #[test]
+    fn every_run_begins_with_a_standard_test_that_fits() {
+        for (minutes, length_ms) in [(1, 15_000), (5, 75_000), (60, 300_000)] {
+            let first = night(sweep(minutes), &[], Path::new("none"));
+            let second = night(sweep(minutes), std::slice::from_ref(&first), Path::new("none"));
+            for rows in [first, second] {
+                let row = rows.iter().find(|it| it.kind == StepReason::Matrix).expect("a test");
+                let planned =
+                    (&*row.label, (row.seconds * 1e3) as u64 - Share::Probes.assumed_overhead_ms());
+                assert_eq!(planned, ("standard-test.embedded", length_ms));
+            }
+        }
+    }
+
+    #[test]
+    fn successive_short_runs_reach_every_probe() {
+        let mut nights = Vec::new();
+        for _ in 0..16 {
+            nights.push(night(sweep(5), &nights, Path::new("none")));
+        }
+        let ran: BTreeSet<_> = nights.iter().flatten().map(|row| &row.label).collect();
+        for Test { step, cell } in combine(&sweep(5), 1, &read).expect("a sweep").tests() {
+            assert!(step.role == Role::Random || ran.contains(&cell.label), "{}", cell.label);
+        }
+    }
+
+    #[test]
+    fn a_long_plan_that_failed_is_repeated_until_it_has_passed() {
+        let out = tempfile::tempdir().expect("a directory");
+        let file = out.path().join("plan.json");
+        std::fs::write(&file, read(&[]).expect("a plan").to_json().expect("JSON")).expect("saved");
+        FailingPlans::of(out.path()).keep(&file, "a", RunOutcome::Invalid).expect("kept");
+        let first = night(sweep(5), &[], out.path());
+        assert_eq!(first[2].kind, StepReason::EarlierFailure);
+        assert_eq!(night(sweep(5), &[first], out.path())[2].kind, StepReason::Matrix);
+    }
+
+    #[test]
+    fn no_number_of_saved_plans_displaces_the_standard_test() {
+        let out = tempfile::tempdir().expect("a directory");
+        let (folder, plan) = (out.path().join("failing-plans"), read(&[]).expect("a plan"));
+        std::fs::create_dir(&folder).expect("created");
+        for number in 0..10 {
+            let file = folder.join(format!("{number}.plan.json"));
+            std::fs::write(file, plan.to_json().expect("JSON")).expect("saved");
+        }
+        let rows = night(sweep(5), &[], out.path());
+        assert_eq!(
+            (&rows[1].step.role, rows[2].kind),
+            (&Role::StandardTest, StepReason::EarlierFailure)
+        );
+    }
+}

@@ -1,0 +1,103 @@
+//! [`Rotation`]: the number of nightly runs that it takes to run every probe, for `--dry-run`.
+//!
+//! It follows the agenda of one run after another, as if no bug were open and every test passed.
+
+use crate::{CampaignError, agenda::{Agenda, Cut, Limit, Tests}, ledger::Role, nightly::{records::{journal::NightHeader, nights::earlier::{Earlier, PastNight}}, settings::matrix::Matrix}};
+use std::{collections::BTreeSet, fmt};
+use super::dry_run::Forecast;
+use text::words::counted;
+
+/// The nightly runs after which no further probe would run.
+#[derive(Debug)]
+pub struct Rotation {
+    nights: usize,
+    probes: usize,
+    /// The number of probes that are too long for the limit.
+    never_run: usize,
+}
+
+impl Rotation {
+    /// Returns `None` if the matrix has no probes. Reorders the matrix.
+    pub fn of(
+        matrix: &mut Matrix,
+        header: &NightHeader,
+        jobs: usize,
+    ) -> Result<Option<Self>, CampaignError> {
+        let probes = matrix.tests().filter(|test| matches!(test.step.role, Role::Probe { .. }));
+        let mut waiting: BTreeSet<String> = probes.map(|test| test.cell.label).collect();
+        let probes = waiting.len();
+        let limit = Limit { ms: header.settings.budget.ms, shard: header.shard, cut: Cut::None };
+        let mut past = Vec::new();
+        while !waiting.is_empty() {
+            let earlier = Earlier::of(&past);
+            matrix.longest_waiting_first(|label| earlier.last_run(label));
+            let tests = Tests {
+                listed: matrix.tests().collect(),
+                tried: earlier.tried,
+                rounds: matrix.rounds.clone(),
+                ..Tests::default()
+            };
+            let mut agenda = Agenda::new(limit, tests, Vec::new());
+            agenda.set_jobs(jobs);
+            let rows = Forecast::of(&mut agenda, header, Vec::new())?.rows;
+            if !rows.iter().any(|row| waiting.contains(&row.label)) {
+                break;
+            }
+            waiting.retain(|label| rows.iter().all(|row| row.label != *label));
+            past.push(PastNight { rows, ..PastNight::default() });
+        }
+        Ok((probes > 0).then_some(Self { nights: past.len(), probes, never_run: waiting.len() }))
+    }
+}
+
+impl fmt::Display for Rotation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let nights = match self.nights {
+            1 => "one nightly run".to_owned(),
+            nights => format!("about {nights} nightly runs"),
+        };
+        let probes = counted(self.probes, "probe");
+        match self.probes - self.never_run {
+            0 => write!(f, "none of the {probes} would fit in the time limit"),
+            _ if self.never_run == 0 => write!(f, "{nights} would cover all {probes}"),
+            covered => write!(
+                f,
+                "{nights} would cover {covered} of {probes}; the others need a longer limit"
+            ),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::nightly::{scheduling::agenda_tests::read, settings::{NightSettings, Span, swept}};
+    use super::*;
+
+    fn rotation(minutes: u64, jobs: usize) -> Rotation {
+        let settings = NightSettings {
+            budget: Span { ms: minutes * 60_000 },
+            targets: vec!["binaries".into()],
+            sweep: Some(true),
+            ..NightSettings::default()
+        };
+        let mut matrix = swept::with_first_groups(1, &settings, 1, &read).expect("a sweep");
+        let header = NightHeader::now(1, settings);
+        Rotation::of(&mut matrix, &header, jobs).expect("a forecast").expect("probes")
+    }
+
+    #[test]
+    fn more_jobs_cover_the_probes_in_fewer_nights() {
+        let one_job = rotation(15, 1);
+        let two_jobs = rotation(15, 2);
+        assert_eq!((one_job.never_run, two_jobs.never_run), (0, 0));
+        assert!((2..one_job.nights).contains(&two_jobs.nights), "{one_job}; {two_jobs}");
+        assert!(one_job.to_string().contains("nightly runs would cover all"), "{one_job}");
+    }
+
+    #[test]
+    fn probes_that_a_short_limit_never_reaches_are_not_counted_as_covered() {
+        let short = rotation(5, 1);
+        assert!((1..short.probes).contains(&short.never_run), "{short}");
+        assert!(short.to_string().ends_with("the others need a longer limit"), "{short}");
+    }
+}

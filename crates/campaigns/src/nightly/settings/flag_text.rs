@@ -1,0 +1,24 @@
+//! Reads the values of the settings, which are written like the flags of `test`.
+
+use crate::{CampaignError, labels::label_part};
+use plan::config::hidden_line;
+use rand::{RngExt, SeedableRng, seq::SliceRandom};
+
+/// Splits a value as a shell does.
+pub fn words(value: &str) -> Result<Vec<String>, CampaignError> {
+    shlex::split(value).ok_or_else(|| {
+        CampaignError::Settings(format!("unclosed quote in {:?}", hidden_line(value)))
+    })
+}
+
+/// Returns the names of the flags in a value, with their dashes.
+pub fn flag_names(value: &str) -> Vec<String> {
+    let words = words(value).unwrap_or_default();
+    let names = words.iter().filter_map(|word| word.split('=').next());
+    names.filter(|name| name.starts_with("--")).map(str::to_owned).collect()
+}
+
+/// Joins the values to a label, without the arguments of commands.
+pub fn label(values: &[(&str, &str)]) -> String {
+    values.iter().map(|(_, value)| label_part(&hidden_line(value))).collect::<Vec<_>>().join(".")
+}

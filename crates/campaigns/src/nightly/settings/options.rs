@@ -1,0 +1,69 @@
+//! [`NightlyOptions`]: all that the command line and the settings file choose for a nightly run.
+
+use crate::ExitCodes;
+use histories::Shard;
+use std::path::PathBuf;
+use super::NightSettings;
+
+/// The options of a night.
+#[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub struct NightlyOptions {
+    /// The settings of the runs.
+    pub settings: NightSettings,
+    /// The seed of all random choices; `None` = drawn.
+    pub seed: Option<u64>,
+    /// The folder of all nights.
+    pub out: PathBuf,
+    /// The folder whose `coverage.json` counts the night's runs.
+    pub(crate) runs_dir: PathBuf,
+    /// True to begin a new night even if the last one was interrupted.
+    pub fresh: bool,
+    /// The part of the night that this machine has.
+    pub shard: Shard,
+    /// True to report failures in GitHub's form, too.
+    pub github_annotations: bool,
+    /// The program's exit codes.
+    pub(crate) exit_codes: ExitCodes,
+    /// The known bugs that were declared fixed.
+    pub fixed: Vec<String>,
+    /// True to list the runs instead of running them.
+    pub dry_run: bool,
+    /// The number of clusters that run at once.
+    pub jobs: usize,
+    /// False to leave new failures without a reproducer.
+    pub triage: bool,
+    /// The target on which each reproducer also runs.
+    pub baseline: Option<String>,
+    /// The bytes above which old nights lose their runs and archives.
+    pub disk_limit: Option<u64>,
+}
+
+impl NightlyOptions {
+    /// Returns the options of a whole nightly run with a random seed.
+    pub fn new(
+        settings: NightSettings,
+        out: PathBuf,
+        runs_dir: PathBuf,
+        exit_codes: ExitCodes,
+    ) -> Self {
+        let (seed, fresh, shard, github_annotations) = Default::default();
+        Self {
+            settings,
+            seed,
+            out,
+            runs_dir,
+            fresh,
+            shard,
+            github_annotations,
+            exit_codes,
+            fixed: Vec::new(),
+            dry_run: false,
+            jobs: 1,
+            triage: true,
+            baseline: None,
+            disk_limit: None,
+        }
+    }
+
+}

@@ -1,0 +1,45 @@
+//! [`Origin`]: the target on which a bug showed, and how a later nightly run recognises it.
+
+use serde::{Deserialize, Serialize};
+use super::NightSettings;
+
+/// A target of some nightly run, among the others of its settings.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    pub targets: Vec<String>,
+    pub number: usize,
+}
+
+impl Origin {
+    /// Returns the target of this name, or else the first.
+    pub fn named(settings: &NightSettings, name: &str) -> Self {
+        let number = (0..settings.targets.len()).find(|it| settings.target_name(*it) == name);
+        Self { targets: settings.targets.clone(), number: number.unwrap_or_default() }
+    }
+
+    pub fn text(&self) -> &str {
+        self.targets.get(self.number).map_or("", String::as_str)
+    }
+
+    pub fn kind(&self) -> &str {
+        kind_of(self.text())
+    }
+
+    /// Returns its place among later targets. Its paths may change from night to night. So a target
+    /// that the earlier settings did not have can succeed it, but none of their other targets can.
+    pub(crate) fn successor(&self, later: &[String]) -> Option<usize> {
+        let is_new = |text: &String| kind_of(text) == self.kind() && !self.targets.contains(text);
+        let new: Vec<usize> = (0..later.len()).filter(|place| is_new(&later[*place])).collect();
+        let replacement = new.iter().find(|place| new.len() == 1 || **place == self.number);
+        later.iter().position(|text| text == self.text()).or(replacement.copied())
+    }
+
+    /// Returns true if a later target is this one, or has replaced it.
+    pub(crate) fn is_now(&self, later: &Self) -> bool {
+        self.text() == later.text() || self.successor(&later.targets) == Some(later.number)
+    }
+}
+
+fn kind_of(target: &str) -> &str {
+    target.split_whitespace().next().unwrap_or_default()
+}

@@ -1,0 +1,140 @@
+//! Writes `index.html`: a nightly run, and its bugs, for a person with a browser.
+//!
+//! In: a [`Summary`], the nights before it, and which of their files still exist. Out: one page
+//! without scripts of its own. Its links are relative, so they work in a downloaded artifact.
+
+mod bugs;
+mod grid;
+mod places;
+#[cfg(test)]
+mod tests;
+mod trends;
+
+use crate::{CampaignError, ledger::RunOutcome, nightly::{migrate, records::{bugs::Bugs, nights::{JOURNAL, earlier::{PastNight, RECENT_NIGHTS, name_of}, newest_first}, self_tests, summary::{self, Summary}}}};
+use maud::{Html, html};
+use places::Places;
+use report::pages::{Page, THEME_ONLY, parts};
+use run_directory::{latest, write_whole};
+use std::path::{Path, PathBuf};
+pub use places::Reader;
+
+/// The file's name.
+pub const FILE: &str = "index.html";
+
+/// Returns the page of the night in `folder`. `past` has the nights before it.
+pub fn html(summary: &Summary, past: &[PastNight], folder: &Path, reader: Reader<'_>) -> String {
+    let own = summary.clone().into_past(folder);
+    let earlier = past.iter().filter(|night| night.began < own.began);
+    let nights: Vec<&PastNight> = earlier.chain([&own]).collect();
+    let nights = &nights[nights.len().saturating_sub(RECENT_NIGHTS)..];
+    let places = &Places { name: &summary.name, folder, reader };
+    let title = format!("Nightly run of {}", summary.began);
+    let below = html! { "Seed " (summary.seed) };
+    let body = html! {
+        main {
+            (parts::header(&title, &below))
+            (verdict(summary))
+            (bugs::all(summary, places))
+            (warnings(summary))
+            (grid::tests_by_nights(nights, places))
+            (trends::all(nights))
+            (grid::untested(summary, nights))
+        }
+    };
+    Page { title: &title, body: &body, draws: false, script: THEME_ONLY, data: None }.html()
+}
+
+fn verdict(summary: &Summary) -> Html {
+    let (class, word) = match summary.outcome {
+        RunOutcome::Valid | RunOutcome::Known => ("valid", "Passed"),
+        RunOutcome::Invalid => ("invalid", "Failed"),
+        RunOutcome::Crash => ("invalid", "Error"),
+        RunOutcome::Unknown => ("unknown", "Unknown"),
+    };
+    let so_far =
+        if summary.over.is_none() { " so far (it is running, or was interrupted)" } else { "" };
+    let undecided = summary.undecided().filter(|it| !it.is_tolerated());
+    html! {
+        section.verdict.(class) aria-label="Verdict" {
+            strong { (word) (so_far) ": " (summary.answer()) }
+            p { (summary.counts()) "." }
+            ul {
+                @for build in &summary.builds { li { (build) } }
+                @if summary.is_embedded() { li { "The target is " (summary.embedded_cluster()) "." } }
+                @for row in undecided.take(5) { li { (summary.settings.short_label(row)) ": " (row.reason()) } }
+                @if let Some(sentence) = self_tests::distrust(&summary.rows) { li { (sentence) } }
+                @for note in &summary.notes { li { (note) } }
+            }
+        }
+    }
+}
+
+fn warnings(summary: &Summary) -> Html {
+    let all = summary.warnings(Path::new("")).0;
+    html! { @if !all.is_empty() { section {
+        h2 { "Warnings" }
+        ul { @for warned in &all { li {
+            (warned.first) ", in " (text::words::counted(warned.runs, "run")) ", first "
+            code { (warned.place) }
+            @if !warned.first.advice.is_empty() { p.dim { (warned.first.advice) } }
+        } } }
+    } } }
+}
+
+/// Returns the nightly run that a path names: itself, or the latest one in it that has a summary.
+pub fn night_at(path: &Path) -> Option<PathBuf> {
+    let is_night = |it: &PathBuf| it.join(summary::FILE).is_file() && it.join(JOURNAL).is_file();
+    let latest = || {
+        let target = std::fs::canonicalize(latest::follow(&path.join("latest"))).ok()?;
+        Some(path.join(target.file_name()?)).filter(is_night)
+    };
+    let own = Some(latest::follow(path)).filter(is_night);
+    own.or_else(latest).or_else(|| newest_first(path).find(is_night))
+}
+
+/// Returns true for a night that was downloaded without the others. Only its stored page has them.
+pub fn is_artifact(night: &Path) -> bool {
+    let is_alone = std::fs::canonicalize(night).is_ok_and(|it| !it.with_file_name("lock").exists());
+    is_alone && night.join(FILE).is_file()
+}
+
+/// Returns the page of a stored nightly run, with the nights beside it as they are now. Its commands
+/// work where this path does.
+pub fn page_of(night: &Path) -> Result<String, CampaignError> {
+    redrawn(night, Reader::At(night))
+}
+
+fn redrawn(night: &Path, reader: Reader<'_>) -> Result<String, CampaignError> {
+    let unreadable = |error| CampaignError::Unreadable(night.into(), error);
+    let folder = std::fs::canonicalize(night).map_err(unreadable)?;
+    let mut summary = Summary::read(&folder).ok_or_else(|| {
+        CampaignError::Malformed(format!("{} is damaged", night.join(summary::FILE).display()))
+    })?;
+    let nights = folder.parent().unwrap_or(&folder);
+    let (past, damaged) = PastNight::recent(nights, Some(&name_of(&folder)));
+    if summary.name.is_empty() {
+        let mut bugs = Bugs::default();
+        let all = [&past[..], &[summary.clone().into_past(&folder)]].concat();
+        migrate::restore_bugs(&mut bugs, nights, &all);
+        summary.name = name_of(&folder);
+        summary.bugs = bugs.views(&summary.tonight(&past)).0;
+    }
+    let new: Vec<_> = damaged.into_iter().filter(|it| !summary.notes.contains(it)).collect();
+    summary.notes.extend(new);
+    Ok(html(&summary, &past, &folder, reader))
+}
+
+/// Writes that page, unless it would lose the earlier nights, and returns its path.
+pub fn write_page(night: &Path) -> Result<PathBuf, CampaignError> {
+    // The stored page has them too, and the night's files stay as they are.
+    if crate::nightly::has_old_secrets(night) {
+        let file = Path::new(".").join(format!("{}.html", name_of(night)));
+        run_directory::OutputKind::Report.write(&file, page_of(night)?.as_bytes(), &[])?;
+        return Ok(file);
+    }
+    let file = night.join(FILE);
+    if !is_artifact(night) {
+        write_whole(&file, redrawn(night, Reader::OfFolder)?.as_bytes())?;
+    }
+    Ok(file)
+}
