@@ -1,7 +1,7 @@
 //! What the fuzz target of journals does with one that `nightly` accepts.
 
 use crate::ExitCodes;
-use super::{records::{journal::NightJournal, nights::Stored, results::Results, summary::Summary}, views::{annotations, junit, markdown, table}};
+use super::{records::{journal::NightJournal, nights::stored::Stored, results::Results, summarize}, views::{annotations, junit, markdown, table}};
 
 /// Renders every output of a journal, then appends to it and reads it again.
 pub fn summarize_and_resume(bytes: &[u8]) {
@@ -10,7 +10,7 @@ pub fn summarize_and_resume(bytes: &[u8]) {
     let open = || NightJournal::open(file.path()).expect("accepted").expect("begun");
     let mut results = Results::new(file.path().into(), open(), Stored::default(), ExitCodes(|_| 0));
     results.count_bugs().expect("nothing is saved");
-    let (summary, mut journal) = (Summary::of(&results), results.journal);
+    let (summary, mut journal) = (summarize::summary(&results), results.journal);
     summary.to_json().expect("JSON");
     junit::xml(&summary).expect("XML");
     drop((

@@ -6,7 +6,7 @@ use findings::{Finding, Kind};
 use histories::Shard;
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::{fmt::Debug, path::Path};
-use super::{merge::rows, records::{journal::{NightHeader, NightJournal}, summary::tests::{row, summary}}, settings::{NightSettings, matrix::Matrix}};
+use super::{merge::rows, records::{header::NightHeader, journal::NightJournal, summary::tests::{row, summary}}, settings::{NightSettings, matrix::Matrix}};
 
 #[derive(Debug, Clone)]
 struct Run {

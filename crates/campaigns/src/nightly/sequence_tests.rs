@@ -9,7 +9,7 @@ use plan::{Plan, config::Config};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
 use run_directory::RunDirectory;
 use std::{cell::RefCell, fs, path::{Path, PathBuf}};
-use super::{MergeOptions, merge::{merged, shards::ShardNight}, records::{folders, journal::{self, NightJournal}, nights::{JOURNAL, Nights, Stored, all_in}, results::Results, self_tests::SelfTest, summary::Summary}, scheduling::agenda_tests::agenda, settings::{NightSettings, NightlyOptions, matrix::Matrix}, start, steps::evidence::Evidence};
+use super::{MergeOptions, load, merge::{merged, shards::ShardNight}, records::{clock, folders::{self, JOURNAL}, header::NightHeader, journal::{self, NightJournal}, nights::{Nights, all_in}, results::Results, summary::Summary}, scheduling::agenda_tests::agenda, settings::{NightSettings, NightlyOptions, matrix::Matrix}, start, steps::{evidence::Evidence, recorder, self_test_try::SelfTest}, views::outputs};
 
 const CODES: ExitCodes = ExitCodes::EXAMPLE;
 const TARGET: &str = "embedded";
@@ -125,7 +125,7 @@ impl World {
 
     /// Returns the night's summary, unless no command came to its end.
     fn night(&mut self, night: &Night) -> Option<Summary> {
-        journal::tests::pass_a_day();
+        clock::tests::pass_a_day();
         let all: Vec<Shard> = Shard { number: 1, of: self.shards }.all().collect();
         let mut last = None;
         for (shard, job) in all.iter().zip(&night.jobs).filter(|(_, job)| !job.is_lost) {
@@ -143,9 +143,9 @@ impl World {
             ShardNight::new(folder, journal, &args.out).expect("readable")
         };
         let shards = all.iter().filter_map(|it| all_in(&self.out(*it)).pop()).map(open).collect();
-        match merged(shards, &args, journal::now(), &|_| Ok(matrix())) {
+        match merged(shards, &args, clock::now(), &|_| Ok(matrix())) {
             Err(CampaignError::NoShards) => None,
-            results => Some(results.expect("merged").write().expect("written")),
+            results => Some(outputs::write(&results.expect("merged")).expect("written")),
         }
     }
 
@@ -159,15 +159,15 @@ impl World {
         args.shard = shard;
         let (nights, builds) =
             (Nights::open(&args.out).expect("opened"), vec![tikv(TARGET, build)]);
-        let stored = Stored::read(&args.out).expect("readable");
+        let stored = load::stored(&args.out).expect("readable");
         let mut results =
-            start::begin(&args, &nights, super::header_of(&args, 7), stored, || Ok(Builds::of(&builds)))
+            start::begin(&args, &nights, NightHeader::of_options(&args, 7), stored, || Ok(Builds::of(&builds)))
                 .expect("begun");
         results.matrix = matrix();
         results.matrix.keep(shard);
         if let Some(it) = SelfTest::next(&results.journal.header, &results.journal.rows) {
             let row = Record { outcome: RunOutcome::Valid, builds: builds.clone(), ..it.row() };
-            results.ended(row).expect("recorded");
+            recorder::ended(&mut results, row).expect("recorded");
         }
         let Results { journal, matrix, past, folder, .. } = &results;
         let mut agenda = agenda((&journal.header, &journal.rows), matrix, (past, &args.out), &read);
@@ -182,7 +182,7 @@ impl World {
         }
         let mut results = results.into_inner();
         results.journal.is_over().expect("recorded");
-        Some(results.write().expect("written"))
+        Some(outputs::write(&results).expect("written"))
     }
 
     /// Returns `None` if the job is killed.
@@ -196,7 +196,7 @@ impl World {
         let survives = |moment| (kill != Some(moment)).then_some(());
         let folder = folders::run(&evidence.night, &row.label).expect("a folder");
         let _ = fs::remove_dir_all(&folder);
-        results.borrow_mut().begun(&row).expect("recorded");
+        recorder::begun(&mut results.borrow_mut(), &row).expect("recorded");
         let files = RunDirectory::create(&folder, "run").expect("created");
         fs::write(files.plan(), read(&[]).expect("a plan").to_json().expect("JSON"))
             .expect("written");
@@ -225,13 +225,13 @@ impl World {
         row.add_verdict(record, &read(&[]).expect("a plan"));
         let kept = evidence.keep(&files, &mut row, |row| {
             if run == Run::Failed {
-                results.borrow_mut().found(row)?;
+                recorder::found(&mut results.borrow_mut(), row)?;
             }
             survives(Moment::Archiving).ok_or(CampaignError::NoShards)
         });
         assert!(run != Run::Failed || shows(&evidence.night, &bug), "{bug} is recorded at once");
         kept.ok().and(survives(Moment::CheckingAgain))?;
-        let row = results.borrow_mut().ended(row).expect("recorded");
+        let row = recorder::ended(&mut results.borrow_mut(), row).expect("recorded");
         survives(Moment::Ended).map(|()| row)
     }
 

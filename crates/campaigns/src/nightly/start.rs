@@ -2,84 +2,92 @@
 //! files and builds.
 
 use crate::{CampaignError, ledger::{Builds, Program, RunOutcome}};
-use super::{records::{failing_plans::FailingPlans, journal::{NightHeader, NightJournal}, nights::{Nights, Stored}, results::Results}, settings::{NightlyOptions, named_files::NamedFiles}, shown, steps::leftovers, triage::Triaged};
+use super::{load, migrate::resumption, records::{failing_plans::FailingPlans, folders::shown, header::NightHeader, journal::NightJournal, nights::{Nights, stored::Stored}, results::Results}, settings::{NightlyOptions, named_files::NamedFiles}, steps::leftovers, views::outputs};
 use text::words::counted;
 
-/// Returns the results so far. A new nightly run gets `header`. `tonight` returns the builds that its tests would have.
+/// Returns the results so far. A new nightly run gets `header`. `tonight` returns the builds that its
+/// tests would have.
 pub fn begin(
-    args: &NightlyOptions,
+    options: &NightlyOptions,
     nights: &Nights,
     mut header: NightHeader,
     mut stored: Stored,
     tonight: impl FnOnce() -> Result<Builds, CampaignError>,
 ) -> Result<Results, CampaignError> {
-    let stopped = match nights.interrupted() {
-        Err(_) if args.fresh => None,
+    let interrupted = match nights.interrupted() {
+        Err(_) if options.fresh => None,
         read => read?,
     };
-    let files = NamedFiles::of(&args.settings)?;
+    header.files = NamedFiles::of(&options.settings)?;
     let mut note = None;
-    if let Some((folder, journal)) = stopped {
-        let mut obstacle = if args.fresh {
-            Some("--fresh was passed")
-        } else {
-            nights.has_later_than(&folder).then_some("a later one has begun since")
-        };
-        if obstacle.is_none() {
-            reject_other_settings(args, &journal.header, &shown(&folder))?;
-        }
-        let mut results = Results::new(folder, journal, stored, args.exit_codes);
-        results.count_bugs()?;
-        let cut_short = results.journal.interrupted.clone();
-        let recorded = leftovers::record_failures(&mut results);
-        text::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
-        if results.journal.header.merged {
-            obstacle.get_or_insert("it is a merge of shards");
-        }
-        let why_not = if let Some(obstacle) = obstacle {
-            text::complain(recorded);
-            Some(obstacle.into())
-        } else {
-            recorded?;
-            match results.journal.header.files.change_in(&files) {
+    if let Some((folder, journal)) = interrupted {
+        let mut results = Results::new(folder, journal, stored, options.exit_codes);
+        let why_not = match recover(&mut results, options, nights)? {
+            Some(obstacle) => Some(obstacle.into()),
+            None => match results.journal.header.files.change_in(&header.files) {
                 Some(flag) => Some(format!("a file of {flag} has changed")),
                 None => change_of_build(&results.journal, tonight)?,
-            }
+            },
         };
         let Some(why_not) = why_not else {
-            return nights.make_latest(&results.folder).map(|()| resumed(results));
+            nights.make_latest(&results.folder)?;
+            return Ok(resumed(results));
         };
         note = Some(abandoned(&results, &why_not));
-        stored = Stored::read(nights.path())?;
-        stored.store.bugs.keep_declared(&args.settings.known_issues);
+        stored = load::with_issues(nights.path(), &options.settings.known_issues)?;
     }
     let seed = header.seed;
-    header.files = files;
     let (folder, journal) = nights.begin(header)?;
     let shard =
-        if args.shard.is_whole() { String::new() } else { format!(", shard {}", args.shard) };
+        if options.shard.is_whole() { String::new() } else { format!(", shard {}", options.shard) };
     note.iter().for_each(text::note);
     text::result(format_args!("seed {seed}{shard}, nightly run {}", shown(&folder)));
     stored.notes.extend(note);
-    let mut results = Results::new(folder, journal, stored, args.exit_codes);
+    let mut results = Results::new(folder, journal, stored, options.exit_codes);
     results.count_bugs()?;
-    results.write().map(|_| results)
+    outputs::write(&results)?;
+    Ok(results)
+}
+
+/// Records the last failures of an interrupted nightly run, and removes its clusters' data. Returns
+/// why it is not resumed, whatever its files and builds.
+fn recover(
+    results: &mut Results,
+    options: &NightlyOptions,
+    nights: &Nights,
+) -> Result<Option<&'static str>, CampaignError> {
+    let obstacle = if options.fresh {
+        Some("--fresh was passed")
+    } else if nights.has_later_than(&results.folder) {
+        Some("a later one has begun since")
+    } else {
+        reject_other_settings(options, &results.journal.header, &shown(&results.folder))?;
+        results.journal.header.merged.then_some("it is a merge of shards")
+    };
+    results.count_bugs()?;
+    let cut_short = results.journal.interrupted.clone();
+    let recorded = leftovers::record_failures(results);
+    text::complain(leftovers::remove_data(&results.folder, cut_short.iter()));
+    if obstacle.is_some() {
+        text::complain(recorded);
+    } else {
+        recorded?;
+    }
+    Ok(obstacle)
 }
 
 /// The user decides what is run, not a folder, which may be somebody else's.
 fn reject_other_settings(
-    args: &NightlyOptions,
+    options: &NightlyOptions,
     header: &NightHeader,
     folder: &str,
 ) -> Result<(), CampaignError> {
-    let mut settings = args.settings.hidden();
-    // A night of an older version goes on with its matrix.
-    if header.settings.sweep.is_none() {
-        settings.sweep = None;
-    }
-    let other =
-        settings != header.settings || args.shard != header.shard || args.fixed != header.fixed;
-    if other || args.seed.is_some_and(|it| it != header.seed) {
+    let settings = resumption::comparable_settings(&options.settings, &header.settings);
+    let is_same = settings == header.settings
+        && options.shard == header.shard
+        && options.fixed == header.fixed
+        && options.seed.is_none_or(|seed| seed == header.seed);
+    if !is_same {
         return Err(CampaignError::OtherCampaign(format!(
             "the nightly run that started at {} in {folder} was interrupted and had different settings: \
              resume it with its original flags, or pass --fresh to start a new one",
@@ -94,11 +102,10 @@ fn change_of_build(
     journal: &NightJournal,
     tonight: impl FnOnce() -> Result<Builds, CampaignError>,
 ) -> Result<Option<String>, CampaignError> {
-    let (recorded, tonight) = (journal.builds(), tonight()?);
-    let has_own_programs = tonight.listed().iter().any(|it| it.program != Program::Tester)
-        || journal.header.settings.targets.iter().any(|it| !it.starts_with("embedded"));
-    if has_own_programs && journal.has_unidentified_runs() {
-        return Ok(Some("an earlier release did not record which builds it tested".into()));
+    let recorded = journal.builds();
+    let tonight = tonight()?;
+    if let Some(obstacle) = resumption::obstacle(journal, &tonight) {
+        return Ok(Some(obstacle.into()));
     }
     if let Some(change) = recorded.change_in(&tonight) {
         return Ok(Some(format!("a build has changed: {change}")));
@@ -113,22 +120,21 @@ fn change_of_build(
 
 fn resumed(mut results: Results) -> Results {
     // A CI cache restores the journal and the saved plans, but no archive.
-    let failing = FailingPlans::of(results.folder.parent().unwrap_or(&results.folder));
-    for row in results.journal.rows.iter_mut().filter(|it| !it.builds.is_empty()) {
-        if row.archive.take_if(|it| !results.folder.join(it).is_file()).is_some()
-            && let Some(plan) =
-                row.saved.as_ref().map(|name| failing.file(name)).filter(|it| it.is_file())
+    let failing = FailingPlans::of(results.nights());
+    let is_gone = |archive: &String| !results.folder.join(archive).is_file();
+    for row in results.journal.rows.iter_mut().filter(|row| !row.builds.is_empty()) {
+        if row.archive.take_if(|archive| is_gone(archive)).is_some()
+            && let Some(plan) = row.saved.as_ref().map(|name| failing.file(name))
+            && plan.is_file()
         {
             row.repeat_from(&plan);
         }
     }
     // A triage whose archive is gone runs again.
-    let is_gone = |it: &String| !results.folder.join(it).is_file();
-    let lacks_files = |it: &Triaged| it.reproducer.as_ref().is_some_and(|it| is_gone(&it.archive));
-    results.journal.triaged.retain(|it| !lacks_files(it));
-    if results.journal.has_unidentified_runs() {
-        results.notes.push("an earlier release of jepsen-tikv ran some of these runs".into());
-    }
+    results.journal.triaged.retain(|result| {
+        result.reproducer.as_ref().is_none_or(|reproducer| !is_gone(&reproducer.archive))
+    });
+    results.notes.extend(resumption::note(&results.journal));
     let NightJournal { header, rows, interrupted, .. } = &results.journal;
     text::result(format_args!(
         "seed {}, nightly run {}: resuming after an interruption, {} done",
@@ -144,7 +150,7 @@ fn resumed(mut results: Results) -> Results {
 
 /// Returns the sentence about an interrupted nightly run that is not resumed.
 fn abandoned(results: &Results, why: &str) -> String {
-    let failed = results.journal.rows.iter().filter(|it| it.outcome == RunOutcome::Invalid);
+    let failed = results.journal.rows.iter().filter(|row| row.outcome == RunOutcome::Invalid);
     let failures = match failed.count() {
         0 => String::new(),
         count => format!(". Its summary has {}", counted(count, "failed run")),

@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use run_directory::{latest::follow, plain_file};
 use shards::{Excluded, ShardNight, Shards};
 use std::path::{Path, PathBuf};
-use super::{records::{bugs::{BugStore, Observation}, failing_plans::FailingPlans, folders, journal::{self, NightHeader, NightJournal}, nights::{JOURNAL, Nights, Stored, disk_limit, earlier::{Earlier, name_of}}, results::Results}, settings::matrix::{self, Matrix, ReadPlan}, steps::{leftovers, retention::Retention}, triage::adopt_search};
+use super::{clean_up, load, records::{bugs::Observation, clock, failing_plans::FailingPlans, folders::{self, JOURNAL, name_of}, header::NightHeader, journal::{self, NightJournal}, nights::{Nights, bug_store::BugStore, earlier::Earlier}, results::Results}, settings::matrix::{self, Matrix, ReadPlan}, steps::{leftovers, retention::Retention}, triage::searches, views::outputs};
 use text::complain;
 
 /// The options of a merge.
@@ -79,8 +79,8 @@ pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEn
         ));
     }
     let combine = |header: &NightHeader| matrix::planned(&header.settings, header.seed, read);
-    let results = merged(shards, args, journal::now(), &combine)?;
-    Ok(results.publish(args.github_annotations)?.end(args.exit_codes))
+    let results = merged(shards, args, clock::now(), &combine)?;
+    Ok(outputs::publish(&results, args.github_annotations)?.end(args.exit_codes))
 }
 
 /// A killed shard may get no next nightly run, which would record the failures of its last runs.
@@ -90,7 +90,7 @@ fn with_last_failures(folder: &Path, journal: NightJournal, codes: ExitCodes) ->
         return journal;
     };
     let folder = std::fs::canonicalize(folder).unwrap_or_else(|_| folder.into());
-    let stored = folder.parent().and_then(|nights| complain(Stored::read(nights)));
+    let stored = folder.parent().and_then(|nights| complain(load::stored(nights)));
     let mut results = Results::new(folder, journal, stored.unwrap_or_default(), codes);
     complain(leftovers::record_failures(&mut results));
     results.journal
@@ -109,14 +109,11 @@ pub(crate) fn merged(
     let (mut header, parts) = (first.journal.header.clone(), first.journal.header.shard);
     let began = counted.iter().map(|it| it.journal.header.began.clone()).min();
     (header.shard, header.merged) = (Shard::default(), true);
-    header.began = began.unwrap_or_else(|| journal::date(now));
+    header.began = began.unwrap_or_else(|| clock::date(now));
     let mut matrix = combine(&header)?;
     let nights = Nights::open(&args.out)?;
-    let mut stored = Stored::read(nights.path())?;
-    stored.store.bugs.keep_declared(&header.settings.known_issues);
-    if let Some(bytes_max) = header.disk_limit {
-        disk_limit::enforce(nights.path(), None, &stored.store.bugs, bytes_max);
-    }
+    let mut stored = load::with_issues(nights.path(), &header.settings.known_issues)?;
+    clean_up::before(nights.path(), &stored.store.bugs, header.disk_limit);
     let (night, mut journal) = nights.begin(header)?;
     let lacking = lacking(parts, &counted, &excluded);
     adopt_all(&mut counted, &nights, &night)?;
@@ -151,7 +148,7 @@ pub(crate) fn merged(
         Results { matrix, skipped, ..Results::new(night, journal, stored, args.exit_codes) };
     results.count_bugs()?;
     remove_replaced_plans(&results, &FailingPlans::of(nights.path()));
-    results.clean_up(bytes_max);
+    clean_up::after(&mut results, bytes_max);
     Ok(results)
 }
 
@@ -236,7 +233,7 @@ fn keep_plan(
     let plan = run.map_or_default(|run| run.join("plan.json"));
     let mut kept = retention.add(row);
     kept.is_repeated |= row.shows_declared_bug() && row.saved.is_some();
-    complain(failing.of_run(row, &plan, kept)).flatten()
+    complain(failing.of_run(row, &plan, kept.is_repeated)).flatten()
 }
 
 /// Copies the archive of a shard's run, and changes the row so that it names only that copy.
@@ -270,7 +267,7 @@ fn adopt_triage(shards: &mut [ShardNight], night: &Path) {
                 reproducer.archive = copy(&reproducer.archive).unwrap_or_default();
             }
             if let Some(search) = &result.search {
-                complain(adopt_search(search, folder, night));
+                complain(searches::adopt(search, folder, night));
             }
         }
     }

@@ -66,7 +66,7 @@ impl Folders {
     }
 
     fn merge<const N: usize>(&self, given: [Given; N]) -> Summary {
-        self.results(given.map(|it| self.shard(it)).into()).write().expect("written")
+        outputs::write(&self.results(given.map(|it| self.shard(it)).into())).expect("written")
     }
 }
 
@@ -137,11 +137,11 @@ fn a_merge_can_be_repeated_or_completed_but_one_that_passed_lends_no_shard() {
 fn a_copy_of_the_merged_night_stands_for_no_shard() {
     let folders = Folders::new();
     let results = folders.results(vec![folders.shard(valid("1/2")), folders.shard(valid("2/2"))]);
-    assert_eq!(results.write().expect("written").exit_code, 0);
+    assert_eq!(outputs::write(&results).expect("written").exit_code, 0);
     let copy = || folders.open(results.folder.clone());
     let started = folders.shard(Given { began: "09T03", ..valid("1/2") });
     for shards in [vec![copy()], vec![copy(), copy()], vec![started, copy()]] {
-        assert_lacks(&folders.results(shards).write().expect("written"), 2, "is missing");
+        assert_lacks(&outputs::write(&folders.results(shards)).expect("written"), 2, "is missing");
     }
 }
 
@@ -152,7 +152,7 @@ fn a_repeated_merge_counts_each_run_of_many_shards_once() {
     let shard = |name| folders.shard(Given { rows: vec![failed("a")], ..valid(name) });
     for _ in 0..2 {
         let results = folders.results(names.iter().copied().map(shard).collect());
-        let bugs = results.write().expect("written").bugs;
+        let bugs = outputs::write(&results).expect("written").bugs;
         assert_eq!((bugs.len(), bugs[0].runs, bugs[0].state.word()), (1, 70, "new"));
     }
 }

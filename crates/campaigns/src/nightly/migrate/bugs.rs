@@ -1,15 +1,15 @@
 //! Makes records of the bugs that only summaries have: those of earlier releases, and those whose
 //! files were lost. A bug keeps the key that the last summary which lists it gave it.
 
-use crate::{ledger::{Found, Record, RunOutcome}, nightly::records::{bugs::{Bug, BugView, Bugs, Observation, Shown}, failing_plans::FailingPlans, nights::earlier::{Earlier, PastNight}}};
+use crate::{ledger::{Found, Record, RunOutcome}, nightly::records::{bugs::{Bug, BugView, Bugs, Observation, Shown}, failing_plans::FailingPlans, folders, migrate::{AGAIN, complete_bug}, nights::{earlier::Earlier, past::PastNight}, summarize, summary::Summary}};
 use findings::Kind;
 use run_directory::file_name;
 use std::{collections::BTreeSet, path::Path, sync::Arc};
-use super::{AGAIN, add_earlier_builds, reproducers::{add_case, add_listed}};
+use super::{add_earlier_builds, reproducers::{add_case, add_listed}};
 
 /// Adds the missing records, and counts the nights that no summary with bugs has counted.
 pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {
-    let saved: BTreeSet<_> = FailingPlans::of(nights).all().into_iter().map(|it| it.name).collect();
+    let saved = FailingPlans::of(nights).names();
     let recorded: BTreeSet<String> = bugs.0.keys().cloned().collect();
     let listed = last_listings(past);
     let listing = past.iter().rposition(|night| night.history.is_some() || !night.bugs.is_empty());
@@ -48,6 +48,19 @@ pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {
     {
         add_case(bug, None, nights, &saved);
     }
+}
+
+/// Gives a summary its name and its bugs, if its release stored neither. `folder` is that of its
+/// night, and `past` has the nights before it.
+pub fn list_bugs(summary: &mut Summary, folder: &Path, past: &[PastNight]) {
+    if !summary.name.is_empty() {
+        return;
+    }
+    let mut bugs = Bugs::default();
+    let all = [past, &[PastNight::of_summary(summary.clone(), folder)]].concat();
+    restore_bugs(&mut bugs, folder.parent().unwrap_or(folder), &all);
+    summary.name = folders::name_of(folder);
+    summary.bugs = bugs.views(&summarize::tonight(summary, past)).0;
 }
 
 /// Returns each bug as the last night that lists it has it, with the place of that night.
@@ -133,7 +146,7 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         found.names_cause() || view.found.names_cause() || found.has_kind(Kind::ReplicaDivergence)
     };
     let (beside, symptoms) = view.symptoms.into_iter().chain(view.beside).partition(is_other_bug);
-    Bug {
+    let mut bug = Bug {
         first: view.first,
         shown: Shown {
             failures: explain::bug::Failures::default(),
@@ -149,7 +162,9 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         symptoms,
         beside,
         ..bug
-    }
+    };
+    complete_bug(&mut bug);
+    bug
 }
 
 /// Earlier releases did not store which saved plan repeats a run.

@@ -1,14 +1,14 @@
 //! Finds the reproducer of a bug that has no record: in the case of an earlier release, among the
 //! saved plans, or in a journal.
 
-use crate::{earlier_rounds::{EarlierRounds, SMALLEST_PLAN}, nightly::{records::{bugs::{Bug, BugView, Reproduced, Reproducer, stem}, failing_plans::FailingPlans, folders, journal::NightJournal, nights::{JOURNAL, earlier::PastNight}}, triage::{Search, StoredPlan}}, shrink::Wanted, statistics::Runs};
+use crate::{earlier_rounds::{EarlierRounds, SMALLEST_PLAN}, nightly::records::{bugs::{Bug, BugView, Reproduced, Reproducer, Search, StoredPlan, stem}, failing_plans::FailingPlans, folders::{self, JOURNAL}, journal::NightJournal, nights::past::PastNight}, shrink::Wanted, statistics::Runs};
 use plan::Plan;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::Deserialize;
 use std::{collections::BTreeSet, path::Path};
 
 /// The file of a [`Case`].
-pub const CASE: &str = "case.json";
+const CASE: &str = "case.json";
 
 /// `failing-plans/triage/STEM/case.json`, version 1. The folder goes on as that of the bug's search.
 #[derive(Deserialize)]
@@ -21,6 +21,11 @@ struct Case {
     runs: Runs,
     is_searched: bool,
     is_finished: bool,
+}
+
+/// Returns true if the folder of a search has a case, which may be all that is left of a reproducer.
+pub fn has_case(folder: &Path) -> bool {
+    folder.join(CASE).exists()
 }
 
 /// Gives a bug the search and the reproducer of its case, as far as those can be read.

@@ -33,7 +33,7 @@ pub fn hide_in_saved_plans(plans: &FailingPlans) -> Result<(), CampaignError> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{labels::label_part, nightly::{records::journal::{NightHeader, NightJournal}, settings::{NightSettings, flag_text::label}}};
+    use crate::{labels::label_part, nightly::{records::{header::NightHeader, journal::NightJournal}, settings::{NightSettings, flag_text::label}}};
     use serde_json::json;
     use super::*;
 

@@ -6,10 +6,10 @@
 //! Otherwise a failure of every night would fill the nights. Crashes have names of their own, so
 //! that a crash of the tester, or a full disk, is no reason to leave out a broken promise.
 
-use crate::{CampaignError, ledger::{Record, RunOutcome}, nightly::steps::retention::Kept};
+use crate::{CampaignError, ledger::{Record, RunOutcome}};
 use run_directory::{file_name, plain_file::{self, PLAN_BYTES_MAX}};
 use serde_json::Value;
-use std::path::{Path, PathBuf};
+use std::{collections::BTreeSet, path::{Path, PathBuf}};
 
 /// The prefix of the plans' names whose run was a crash.
 const CRASH: &str = "crash.";
@@ -81,18 +81,23 @@ impl FailingPlans {
         plans.into_iter().map(|(_, plan)| plan).collect()
     }
 
-    /// Returns the name of the saved plan that repeats a failed run, and saves its plan if it must.
+    pub fn names(&self) -> BTreeSet<String> {
+        self.all().into_iter().map(|plan| plan.name).collect()
+    }
+
+    /// Returns the name of the saved plan that repeats a failed run, and saves its plan if later
+    /// nightly runs are to repeat it.
     pub fn of_run(
         &self,
         row: &Record,
         plan: &Path,
-        kept: Kept,
+        is_repeated: bool,
     ) -> Result<Option<String>, CampaignError> {
         if row.outcome < RunOutcome::Invalid && !row.shows_declared_bug() {
             return Ok(None);
         }
         match self.all().into_iter().find(|saved| saved.label() == row.label) {
-            None if kept.is_repeated && plan.is_file() => {
+            None if is_repeated && plan.is_file() => {
                 self.keep(plan, &row.plan_name(), row.outcome).map(Some)
             }
             saved => Ok(saved.map(|saved| saved.name)),

@@ -8,6 +8,10 @@ use crate::CampaignError;
 use run_directory::{file_name, plain_file::{self, Fresh, VERDICT_BYTES_MAX}, write_whole};
 use std::{fs, io, path::{Component, Path, PathBuf}};
 
+/// The name of a night's journal.
+pub const JOURNAL: &str = "journal.jsonl";
+/// Its name in a merge that a later one has replaced.
+pub const REPLACED_JOURNAL: &str = "journal-replaced.jsonl";
 const ISSUES: &str = "issues";
 
 /// The files of a run that a browser can open, each with the extension that it gets beside the archive.
@@ -103,6 +107,17 @@ pub fn subfolder(night: &Path, name: &str) -> Result<PathBuf, CampaignError> {
     };
     created.map_err(|error| CampaignError::File("create", folder.clone(), error))?;
     Ok(folder)
+}
+
+/// Returns the name of a night's directory.
+pub fn name_of(night: &Path) -> String {
+    night.file_name().unwrap_or_default().display().to_string()
+}
+
+/// Formats a path as a person would type it.
+pub fn shown(path: &Path) -> String {
+    let here = std::env::current_dir().unwrap_or_default();
+    path.strip_prefix(here).unwrap_or(path).display().to_string()
 }
 
 #[cfg(test)]

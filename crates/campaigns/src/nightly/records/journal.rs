@@ -7,20 +7,18 @@
 //! `"server-settings"` of each target), then a line for each step: `{"begun":LABEL}`,
 //! `{"ended":ROW}` ([`Record`]), at last `{"over":TIME}`. Until a run has ended,
 //! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The triage
-//! of a bug ends with `{"triaged":RESULT}` ([`super::triage::Triaged`]). The header
+//! of a bug ends with `{"triaged":RESULT}` ([`Triaged`]). The header
 //! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
-use crate::{CampaignError, journal::{Contents, Format, Journal}, ledger::{Builds, Policy, Record, RunOutcome, Tolerated}, nightly::{migrate, settings::{NightSettings, named_files::NamedFiles}, triage::Triaged}};
-use histories::Shard;
-use plan::config::ServerSetting;
+use crate::{CampaignError, journal::{Contents, Format, Journal}, ledger::{Builds, Record, RunOutcome}};
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{collections::{BTreeMap, BTreeSet}, fs::File, marker::PhantomData, path::Path};
-use super::{bugs::Observation, rows::clock_ms};
+use super::{bugs::{Observation, Triaged}, clock, header::{self, NightHeader}, migrate, rows::clock_ms};
 
 pub const FORMAT: Format<NightHeader, Line> = Format {
-    name: "jepsen-tikv night",
-    version: 1,
+    name: header::FORMAT_NAME,
+    version: header::FORMAT_VERSION,
     oldest_version: 1,
     bytes_max: VERDICT_BYTES_MAX,
     noun: "nightly journal",
@@ -31,83 +29,6 @@ pub const FORMAT: Format<NightHeader, Line> = Format {
 /// A step's duration is clamped to a year, so that sums cannot overflow. Rejecting the row would
 /// hide its verdict.
 const SECONDS_MAX: f64 = 365.0 * 86_400.0;
-
-/// The first line.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct NightHeader {
-    format: String,
-    version: u32,
-    /// The version of the tool that wrote it.
-    pub tool_version: String,
-    /// The night's seed.
-    pub seed: u64,
-    /// The time of the beginning, UTC.
-    pub began: String,
-    /// The night's settings, without the arguments of commands.
-    pub settings: NightSettings,
-    /// The files that they name, as they were at the beginning.
-    #[serde(default, skip_serializing_if = "NamedFiles::is_empty")]
-    pub files: NamedFiles,
-    /// The user's server settings of each target, unless none has any.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub server_settings: Vec<Vec<ServerSetting>>,
-    /// The part of the night that this machine has.
-    #[serde(default, skip_serializing_if = "Shard::is_whole")]
-    pub shard: Shard,
-    /// The known bugs that were declared fixed.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub fixed: Vec<String>,
-    /// The known bugs that their records prove fixed.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub proven: Vec<String>,
-    /// The bytes above which old nights lose their runs and archives, here and in a merge.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub disk_limit: Option<u64>,
-    /// True if `nightly merge` made it of shards.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub merged: bool,
-}
-
-impl NightHeader {
-    /// The header of a whole night that begins now.
-    #[expect(clippy::needless_pass_by_value, reason = "the header owns their hidden form")]
-    pub(crate) fn now(seed: u64, settings: NightSettings) -> Self {
-        let began = date(now());
-        let (format, tool_version) = (FORMAT.name.into(), env!("CARGO_PKG_VERSION").into());
-        let shard = Shard::default();
-        Self {
-            format,
-            version: FORMAT.version,
-            tool_version,
-            seed,
-            began,
-            settings: settings.hidden(),
-            files: NamedFiles::default(),
-            server_settings: Vec::new(),
-            shard,
-            fixed: Vec::new(),
-            proven: Vec::new(),
-            disk_limit: None,
-            merged: false,
-        }
-    }
-
-    /// Returns a text that only this nightly run or shard has.
-    pub(crate) fn identity(&self) -> String {
-        format!("{} {} {}", self.began, self.seed, self.shard)
-    }
-
-    /// Returns the user's server settings of the target with this number.
-    pub(crate) fn settings_of(&self, number: usize) -> Vec<ServerSetting> {
-        self.server_settings.get(number).cloned().unwrap_or_default()
-    }
-
-    /// Returns what fails a run.
-    pub(crate) fn policy(&self) -> Policy {
-        Policy { tolerated: Tolerated::KnownBugs, fixed: [&self.fixed[..], &self.proven].concat() }
-    }
-}
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -239,11 +160,6 @@ impl NightJournal {
         Builds::of(self.rows_so_far().iter().flat_map(|it| &it.builds))
     }
 
-    /// Returns true if it has runs of a release that recorded no builds.
-    pub(crate) fn has_unidentified_runs(&self) -> bool {
-        self.rows.iter().any(|it| it.kind.is_run() && it.builds.is_empty())
-    }
-
     /// Records the row of a step that ended.
     pub fn ended(&mut self, row: Record) -> Result<(), CampaignError> {
         self.note(Line::Ended(Box::new(row)))
@@ -270,7 +186,7 @@ impl NightJournal {
 
     /// Records that the night is over.
     pub(crate) fn is_over(&mut self) -> Result<(), CampaignError> {
-        self.note(Line::Over(date(now())))
+        self.note(Line::Over(clock::date(clock::now())))
     }
 
     fn note(&mut self, line: Line) -> Result<(), CampaignError> {
@@ -284,36 +200,14 @@ fn clamped(seconds: f64) -> f64 {
     seconds.clamp(0.0, SECONDS_MAX)
 }
 
-#[expect(clippy::disallowed_methods, reason = "a night has a date")]
-pub fn now() -> jiff::Timestamp {
-    let now = jiff::Timestamp::now();
-    #[cfg(test)]
-    let now = now + tests::AHEAD.get();
-    now
-}
-
-pub fn date(time: jiff::Timestamp) -> String {
-    time.strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
-}
-
 fn cannot_write(path: &Path, error: std::io::Error) -> CampaignError {
     CampaignError::NightJournal(path.into(), error)
 }
 
 #[cfg(test)]
-pub mod tests {
-    use crate::{ledger::{RunOutcome, StepReason}, nightly::records::summary};
+mod tests {
+    use crate::{ledger::{RunOutcome, StepReason}, nightly::{records::summary, settings::NightSettings}};
     use super::*;
-
-    thread_local! {
-        pub(crate) static AHEAD: std::cell::Cell<jiff::SignedDuration> = const { std::cell::Cell::new(jiff::SignedDuration::ZERO) };
-    }
-
-    /// Advances the dates of this thread's journals. The name of a night has milliseconds.
-    pub fn pass_a_day() {
-        AHEAD.set(AHEAD.get() + jiff::SignedDuration::from_hours(24));
-        std::thread::sleep(std::time::Duration::from_millis(2));
-    }
 
     fn row(label: &str) -> Record {
         let row = summary::tests::row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));

@@ -4,6 +4,7 @@ use crate::{agenda::{Ended, Test}, ledger::{Found, Record, Role, RunOutcome, act
 use plan::{Plan, config::hidden_words};
 use run_directory::RunDirectory;
 use std::path::Path;
+use super::folders;
 use text::shell::shell_command;
 
 /// The number of new combinations that are worth half as much as a failure.
@@ -145,6 +146,6 @@ fn retirement(plan: &Plan, file: &Path) -> String {
     };
     format!(
         "The saved plan{injects} runs until its bug is fixed or you delete {}",
-        crate::nightly::shown(file)
+        folders::shown(file)
     )
 }

@@ -1,9 +1,9 @@
 //! Whole nightly runs on binaries, with estimated times instead of clusters.
 
-use crate::{agenda::{Agenda, ROUND_MS_MIN, Share}, fuzz::fixtures, ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning}, nightly::{records::{bugs::BugStore, failing_plans::FailingPlans, journal::NightHeader, nights::earlier::{Earlier, PastNight}, rows::clock_ms, summary::tests::{HOSTILE, assert_shows_everything, row, summary}}, settings::{NightSettings, Span, matrix::{Matrix, ReadPlan}, swept, targets::Targets}, views::{junit, markdown, table}}};
+use crate::{agenda::{Agenda, ROUND_MS_MIN, Share}, fuzz::fixtures, ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning}, nightly::{load, records::{failing_plans::FailingPlans, header::NightHeader, nights::{earlier::Earlier, past::PastNight}, rows::clock_ms, summary::tests::{HOSTILE, assert_shows_everything, row, summary}}, settings::{NightSettings, Span, matrix::{Matrix, ReadPlan}, swept, targets::Targets}, views::{junit, markdown, table}}};
 use plan::{Plan, config::{BinariesConfig, Config}};
 use std::{collections::BTreeSet, path::Path};
-use super::{agenda::Sources, dry_run::Forecast};
+use super::{agenda::Sources, forecast::Forecast};
 
 pub fn read(_: &[String]) -> Result<Plan, String> {
     Plan::draw(Config {
@@ -24,7 +24,7 @@ pub fn agenda(
     read: ReadPlan<'_>,
 ) -> Agenda {
     let (targets, failing) = (&Targets::of(&header.settings, read), &FailingPlans::of(out));
-    let bugs = &BugStore::read(out, &[]).expect("readable").bugs;
+    let bugs = &load::bug_store(out, &[]).expect("readable").bugs;
     Sources { header, rows, matrix, targets, past, bugs, failing, read }
         .agenda()
         .expect("an agenda")

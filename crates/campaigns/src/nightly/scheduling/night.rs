@@ -1,28 +1,29 @@
-//! A night in progress: the self-test, the tests of its agenda, their triage, and its end.
+//! The loop of a nightly run: the self-test, and then tests and triage in turns.
 //!
-//! In: the agenda, and the results so far. Out: a row in those for each step. A failure does not
-//! end the night; an interrupted night can be continued.
+//! The self-test comes first, because a tester that detects no defect must call no run valid. The
+//! tests leave time for the triage of their failures, and get back what that does not use. A failure
+//! does not end the loop. Each step is recorded as it ends, so an interrupted run can be resumed.
 
-use crate::{CampaignError, CommandEnd, agenda::Agenda, attempts::{Attempt, RunResult}, executor::{Campaign, Executor, Task}, ledger::{Ledger, Record}, nightly::{records::{results::Results, self_tests::SelfTest}, steps::{Due, Steps}, triage::{Triage, Triaged}, views::table}};
+use crate::{CampaignError, agenda::{Agenda, Test}, attempts::{Attempt, Attempts, RunResult}, executor::{Campaign, Executor, Task}, ledger::{Ledger, Record}, nightly::{records::{bugs::Triaged, nights::earlier::Earlier, results::Results}, steps::{Due, Steps, recorder, self_test_try::SelfTest}, triage::Triage, views::table}};
 use findings::Finding;
 use parking_lot::Mutex;
 use std::{sync::Arc, time::{Duration, Instant}};
-use super::{open_bugs, repeats};
+use super::{repeats, triage_queue::TriageQueue};
 use text::progress::Progress;
 
-/// A night in progress.
+/// A nightly run in progress.
 pub struct Night<'a> {
     steps: &'a Steps<'a>,
     /// A job records a failure there while others go on.
     results: &'a Arc<Mutex<Results>>,
     agenda: Agenda,
     /// `None` if the settings switch it off.
-    triage: Option<Triage>,
+    triage: Option<(TriageQueue, Triage)>,
     /// The time that had passed before an interruption, and when this process took over.
     before: Duration,
     resumed: Instant,
     is_self_testing: bool,
-    progress: &'a Progress,
+    progress: Progress,
 }
 
 /// A step that has begun.
@@ -34,30 +35,160 @@ pub struct Begun {
     row: Option<Record>,
 }
 
+impl<'a> Night<'a> {
+    pub fn new(
+        steps: &'a Steps<'a>,
+        results: &'a Arc<Mutex<Results>>,
+        agenda: Agenda,
+        triage: Option<Triage>,
+    ) -> Self {
+        let so_far = results.lock();
+        Self {
+            steps,
+            results,
+            agenda,
+            triage: triage.map(|triage| (TriageQueue::new(&so_far, steps.targets), triage)),
+            before: Duration::from_millis(so_far.journal.clock_ms()),
+            resumed: Instant::now(),
+            is_self_testing: true,
+            progress: Progress::new(),
+        }
+    }
+
+    /// Runs steps until none is due, or until an interrupt.
+    pub fn run(mut self, attempts: &Attempts) -> Result<(), CampaignError> {
+        let ended = self.run_steps(attempts);
+        self.progress.finish();
+        ended
+    }
+
+    fn run_steps(&mut self, attempts: &Attempts) -> Result<(), CampaignError> {
+        let Self { steps, results, .. } = *self;
+        let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
+            begun.complete(result, record, steps, results)
+        };
+        self.reuse_self_test()?;
+        let ledger = &mut results.lock().journal.rows.iter().cloned().collect();
+        // Every later row depends on the self-test, so it runs alone.
+        let alone = Executor { jobs: 1, policy: steps.header.policy(), ..Executor::new(attempts) };
+        alone.run_inspecting(self, ledger, inspect)?;
+        self.is_self_testing = false;
+        let executor = Executor { jobs: self.agenda.jobs(), ..alone };
+        loop {
+            executor.run_inspecting(self, ledger, inspect)?;
+            if !self.triage_all()? {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Begins a new nightly run with the self-test of an earlier one, if that stands for this binary.
+    fn reuse_self_test(&mut self) -> Result<(), CampaignError> {
+        let results = self.results.lock();
+        let reused = match &self.steps.self_tested {
+            Some(wanted) if results.journal.rows.is_empty() => {
+                Earlier::of(&results.past).reusable(wanted)
+            }
+            _ => None,
+        };
+        drop(results);
+        if let Some(row) = reused {
+            self.record(row, None)?;
+        }
+        Ok(())
+    }
+
+    /// Triages the bugs that are due. Returns false if there was none, or an interrupt.
+    fn triage_all(&self) -> Result<bool, CampaignError> {
+        let Some((queue, triage)) = &self.triage else { return Ok(false) };
+        let targets = self.steps.targets;
+        let mut has_triaged = false;
+        while !self.steps.children.are_interrupted() {
+            let left_ms = self.limit().saturating_sub(self.used()).as_millis() as u64;
+            let Some(due) = queue.next(&self.results.lock(), targets, left_ms) else {
+                return Ok(has_triaged);
+            };
+            if !due.time.is_zero() {
+                self.show_step(&format!("triage of {}", due.bug.shown.found.title));
+            }
+            self.results.lock().journal.begun(&due.first_result().label)?;
+            let Some(result) = self.steps.apart(|| triage.run(&due, targets, self.results)) else {
+                break;
+            };
+            let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
+            let result = recorder::triaged(&mut self.results.lock(), result)?;
+            self.progress.line(&table::triaged(&result));
+            has_triaged = true;
+        }
+        Ok(false)
+    }
+
+    fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
+        if self.is_self_testing {
+            let next_try = SelfTest::next(&self.steps.header, &self.results.lock().journal.rows);
+            return Ok(next_try.map(Due::SelfTest));
+        }
+        if let Some((queue, _)) = &self.triage {
+            self.agenda.reserve(queue.reserved_ms(&self.results.lock(), self.steps.targets));
+        }
+        let test = self.agenda.next(job, self.now_ms())?;
+        let mut results = self.results.lock();
+        results.skipped.extend(self.agenda.take_skipped());
+        let Some(mut test) = test else { return Ok(None) };
+        for sentence in repeats::avoid(&mut test, &results) {
+            if !results.notes.contains(&sentence) {
+                results.notes.push(sentence);
+            }
+        }
+        Ok(Some(Due::Test(Box::new(test))))
+    }
+
+    /// Records and shows the result of a step.
+    fn record(&mut self, row: Record, test: Option<&Test>) -> Result<Record, CampaignError> {
+        let row = recorder::ended(&mut self.results.lock(), row)?;
+        self.agenda.learn(row.ended(), test.map(|test| &test.cell));
+        self.progress.line(&table::ended(&row, &self.steps.header.settings.short_label(&row)));
+        Ok(row)
+    }
+
+    fn show_step(&self, name: &str) {
+        self.progress.step(name, self.used(), self.limit());
+    }
+
+    fn now_ms(&self) -> u64 {
+        (self.before + self.resumed.elapsed()).as_millis() as u64
+    }
+
+    /// Returns the time that has counted against the limit.
+    fn used(&self) -> Duration {
+        Duration::from_millis(self.agenda.used_ms(self.now_ms()))
+    }
+
+    fn limit(&self) -> Duration {
+        Duration::from_millis(self.steps.header.settings.budget.ms)
+    }
+}
+
 impl Campaign for Night<'_> {
     type Label = Begun;
 
     fn next(&mut self, job: usize, _: &Ledger) -> Result<Option<Task<Begun>>, CampaignError> {
         let Some(due) = self.next_due(job)? else { return Ok(None) };
-        let (at, first_row) = (Instant::now(), self.steps.first_row(&due));
+        let at = Instant::now();
+        let first_row = self.steps.first_row(&due);
         if let Due::SelfTest(SelfTest { number: 2.., .. }) = due {
             self.progress.line("retrying the self-test with another seed");
         }
         heal_cluster_of(&due);
-        for risk in due
-            .test()
-            .into_iter()
-            .flat_map(|it| run::preflight::fit_to_cluster(&mut it.cell.plan.clone()))
-        {
-            self.progress.line(&format!("{}: {risk}", first_row.label));
+        if let Some(test) = due.test() {
+            for risk in run::preflight::fit_to_cluster(&mut test.cell.plan.clone()) {
+                self.progress.line(&format!("{}: {risk}", first_row.label));
+            }
         }
-        let settings = &self.steps.header.settings;
-        let [used, limit] =
-            [self.agenda.used_ms(self.now_ms()), settings.budget.ms].map(Duration::from_millis);
-        self.progress.step(&settings.short_label(&first_row), used, limit);
+        self.show_step(&self.steps.header.settings.short_label(&first_row));
         // The files of an earlier try go first, so that they are never taken for this one's.
         let Task { label: due, work, folder, time_max } = self.steps.task(due, &first_row.label)?;
-        self.results.lock().begun(&first_row)?;
+        recorder::begun(&mut self.results.lock(), &first_row)?;
         Ok(Some(Task { label: Begun { due, at, first_row, row: None }, work, folder, time_max }))
     }
 
@@ -71,8 +202,9 @@ impl Campaign for Night<'_> {
     }
 
     fn findings(&self, Begun { due, .. }: &Begun, attempt: &Attempt) -> Vec<Finding> {
-        let (Some(test), Ok(judged)) = (due.test(), &attempt.judged) else { return Vec::new() };
-        self.steps.known.marked(&test.step, &test.cell.plan, judged)
+        let Some(test) = due.test() else { return Vec::new() };
+        let Ok(verdict) = &attempt.judged else { return Vec::new() };
+        self.steps.known.marked(&test.step, &test.cell.plan, verdict)
     }
 
     fn review(
@@ -84,8 +216,30 @@ impl Campaign for Night<'_> {
         heal_cluster_of(&due);
         let Some(mut row) = row else { return Ok(None) };
         row.ended_after_s = Some(self.now_ms() as f64 / 1e3);
-        let row = self.ended(row, Some(&due))?;
+        let row = self.record(row, due.test())?;
         Ok(row.kind.is_run().then_some(row))
+    }
+}
+
+impl Begun {
+    /// Makes the row of a step that has run. It is called on the step's job, concurrently with others.
+    fn complete(
+        &mut self,
+        result: &RunResult,
+        record: &Record,
+        steps: &Steps<'_>,
+        results: &Mutex<Results>,
+    ) -> Result<(), CampaignError> {
+        let ran = self.at.elapsed();
+        let on_failure = |row: &Record| {
+            let row = Record { seconds: ran.as_secs_f64(), ..row.clone() };
+            recorder::found(&mut results.lock(), &row)
+        };
+        let row = steps.row((&self.due, &self.first_row), result, record.clone(), &on_failure)?;
+        // Checking again counts for as long as it occupies the job.
+        let took = if Night::overlaps_next(self) { ran } else { self.at.elapsed() };
+        self.row = row.map(|row| Record { seconds: took.as_secs_f64(), ..row });
+        Ok(())
     }
 }
 
@@ -93,141 +247,5 @@ impl Campaign for Night<'_> {
 fn heal_cluster_of(due: &Due) {
     if let Some(test) = due.test() {
         text::complain(targets::undo::heal::on_cluster_of(&test.cell.plan.config.target));
-    }
-}
-
-impl<'a> Night<'a> {
-    pub fn new(
-        steps: &'a Steps<'a>,
-        results: &'a Arc<Mutex<Results>>,
-        agenda: Agenda,
-        triage: Option<Triage>,
-        progress: &'a Progress,
-    ) -> Self {
-        let before = Duration::from_millis(results.lock().journal.clock_ms());
-        Self {
-            steps,
-            results,
-            agenda,
-            triage,
-            before,
-            resumed: Instant::now(),
-            is_self_testing: true,
-            progress,
-        }
-    }
-
-    /// Runs the self-test alone, because every later row depends on it, and then the other steps.
-    /// They leave time for the triage of their failures, and get back what that does not use.
-    pub fn run(&mut self, executor: Executor<'_>) -> Result<(), CampaignError> {
-        let (steps, results) = (self.steps, self.results);
-        let inspect = |begun: &mut Begun, result: &RunResult, record: &Record| {
-            let ran = begun.at.elapsed();
-            let on_failure = |row: &Record| {
-                results.lock().found(&Record { seconds: ran.as_secs_f64(), ..row.clone() })
-            };
-            let row =
-                steps.row((&begun.due, &begun.first_row), result, record.clone(), &on_failure)?;
-            // Checking again counts for as long as it occupies the job.
-            let took = if Self::overlaps_next(begun) { ran } else { begun.at.elapsed() };
-            begun.row = row.map(|row| Record { seconds: took.as_secs_f64(), ..row });
-            Ok(())
-        };
-        let ledger = &mut results.lock().journal.rows.iter().cloned().collect();
-        let alone = Executor { jobs: 1, ..executor };
-        alone.run_inspecting(self, ledger, inspect)?;
-        self.is_self_testing = false;
-        let executor = Executor { jobs: self.agenda.jobs(), ..alone };
-        loop {
-            executor.run_inspecting(self, ledger, inspect)?;
-            if !self.triage_all()? {
-                return Ok(());
-            }
-        }
-    }
-
-    /// Triages the bugs that are due. Returns false if there was none, or an interrupt.
-    fn triage_all(&mut self) -> Result<bool, CampaignError> {
-        let (Steps { header, targets, children, .. }, mut has_any) = (self.steps, false);
-        let limit = Duration::from_millis(header.settings.budget.ms);
-        while let Some(triage) = self.triage.as_ref().filter(|_| !children.are_interrupted()) {
-            let used = Duration::from_millis(self.agenda.used_ms(self.now_ms()));
-            let left_ms = limit.saturating_sub(used).as_millis() as u64;
-            let Some(due) = triage.next(&self.results.lock(), targets, left_ms) else {
-                return Ok(has_any);
-            };
-            if !due.time.is_zero() {
-                self.progress.step(
-                    &format!("triage of {}", due.bug.shown.found.title),
-                    used,
-                    limit,
-                );
-            }
-            self.results.lock().journal.begun(&due.first_result().label)?;
-            let Some(result) = self.steps.apart(|| triage.run(&due, targets, self.results)) else {
-                break;
-            };
-            let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
-            let result = self.results.lock().triaged(result)?;
-            self.progress.line(&table::triaged(&result));
-            has_any = true;
-        }
-        Ok(false)
-    }
-
-    fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
-        if self.is_self_testing {
-            return Ok(SelfTest::next(&self.steps.header, &self.results.lock().journal.rows)
-                .map(Due::SelfTest));
-        }
-        if let Some(triage) = &self.triage {
-            self.agenda.reserve(triage.reserved_ms(&self.results.lock(), &self.steps.targets));
-        }
-        let mut test = self.agenda.next(job, self.now_ms())?;
-        let mut results = self.results.lock();
-        results.skipped.extend(self.agenda.take_skipped());
-        let avoided = test.as_mut().map(|test| repeats::avoid(test, &results));
-        for sentence in avoided.into_iter().flatten() {
-            if !results.notes.contains(&sentence) {
-                results.notes.push(sentence);
-            }
-        }
-        Ok(test.map(|it| Due::Test(Box::new(it))))
-    }
-
-    fn now_ms(&self) -> u64 {
-        (self.before + self.resumed.elapsed()).as_millis() as u64
-    }
-
-    /// Records and shows the result of a step.
-    pub fn ended(&mut self, row: Record, due: Option<&Due>) -> Result<Record, CampaignError> {
-        let row = self.results.lock().ended(row)?;
-        self.agenda.learn(row.ended(), due.and_then(Due::test).map(|it| &it.cell));
-        self.progress.line(&table::ended(&row, &self.steps.header.settings.short_label(&row)));
-        Ok(row)
-    }
-
-    /// Writes the outputs and prints the table.
-    pub fn conclude(
-        self,
-        annotate: bool,
-        bytes_max: Option<u64>,
-    ) -> Result<CommandEnd, CampaignError> {
-        let mut results = self.results.lock();
-        if !self.steps.children.are_interrupted() {
-            for row in open_bugs::untested(&results) {
-                results.journal.ended(row)?;
-            }
-            results.journal.is_over()?;
-            results.clean_up(bytes_max);
-        }
-        let summary = results.publish(annotate)?;
-        if summary.over.is_none() {
-            let said = summary.tally.progress(None, "runs");
-            return Err(CampaignError::Interrupted(format!(
-                "{said}; rerun the same command to resume"
-            )));
-        }
-        Ok(summary.end(results.codes))
     }
 }

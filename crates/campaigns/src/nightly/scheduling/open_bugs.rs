@@ -1,7 +1,7 @@
 //! What a nightly run owes to the bugs of earlier ones: it does not pass while the saved plan of an
 //! open bug cannot run, or has had no verdict since it failed. Plans that have passed since take turns.
 
-use crate::{ledger::{Record, RunOutcome, Skip, StepReason}, nightly::{records::{failing_plans::FailingPlans, nights::earlier::Earlier, results::Results}, shown}};
+use crate::{ledger::{Record, RunOutcome, Skip, StepReason}, nightly::records::{failing_plans::FailingPlans, folders::shown, nights::earlier::Earlier, results::Results}};
 
 /// Returns a row for each such plan. A nightly run that has failed needs none.
 pub fn untested(results: &Results) -> Vec<Record> {
@@ -43,7 +43,7 @@ pub fn untested(results: &Results) -> Vec<Record> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ExitCodes, ledger::{Gap, Role, Skipped}, nightly::{records::{bugs::Observation, journal::{NightHeader, NightJournal}, nights::Stored, summary::{Summary, tests::row}}, scheduling::agenda_tests::past, settings::NightSettings}};
+    use crate::{ExitCodes, ledger::{Gap, Role, Skipped}, nightly::{records::{bugs::Observation, header::NightHeader, journal::NightJournal, nights::stored::Stored, summarize, summary::tests::row}, scheduling::agenda_tests::past, settings::NightSettings}};
     use super::*;
 
     /// Returns the exit code of a night whose tests pass. The saved plan `name` was skipped, or else
@@ -80,7 +80,7 @@ mod tests {
             results.journal.ended(row).expect("noted");
         }
         results.journal.is_over().expect("noted");
-        Summary::of(&results).exit_code
+        summarize::summary(&results).exit_code
     }
 
     #[test]

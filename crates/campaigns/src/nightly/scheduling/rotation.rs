@@ -2,9 +2,9 @@
 //!
 //! It follows the agenda of one run after another, as if no bug were open and every test passed.
 
-use crate::{CampaignError, agenda::{Agenda, Cut, Limit, Tests}, ledger::Role, nightly::{records::{journal::NightHeader, nights::earlier::{Earlier, PastNight}}, settings::matrix::Matrix}};
+use crate::{CampaignError, agenda::{Agenda, Cut, Limit, Tests}, ledger::Role, nightly::{records::{header::NightHeader, nights::{earlier::Earlier, past::PastNight}}, settings::matrix::Matrix}};
 use std::{collections::BTreeSet, fmt};
-use super::dry_run::Forecast;
+use super::forecast::Forecast;
 use text::words::counted;
 
 /// The nightly runs after which no further probe would run.

@@ -44,7 +44,7 @@ impl Evidence {
         let mut retention = self.retention.lock();
         let kept = retention.add(row);
         // Under the lock, two jobs cannot keep plans that differ only in their seeds.
-        row.saved = self.failing.of_run(row, &run.plan(), kept)?;
+        row.saved = self.failing.of_run(row, &run.plan(), kept.is_repeated)?;
         drop(retention);
         record(row)?;
         if !kept.files {

@@ -4,6 +4,8 @@
 //! for the same history, and `verify` confirms its proof. Otherwise the tester itself is at fault,
 //! and the outcome is a crash.
 
+pub mod recorder;
+pub mod self_test_try;
 pub mod classify;
 pub mod evidence;
 pub mod issues;
@@ -21,8 +23,9 @@ use parking_lot::Mutex;
 use plan::{Plan, config::TargetConfig};
 use run_directory::{RunDirectory, plain_file};
 use second_check::SecondCheck;
+use self_test_try::SelfTest;
 use std::{collections::BTreeSet, io::{BufRead, BufReader}, path::{Path, PathBuf}, time::Duration};
-use super::{records::{folders, journal::NightHeader, self_tests::SelfTest}, settings::targets::Targets};
+use super::{records::{folders, header::NightHeader, results::Results}, settings::targets::Targets};
 use targets::undo::heal;
 
 /// The time that a run may take beyond that of clients and faults: start, load, heal, count, judge.
@@ -39,20 +42,20 @@ pub type OnFailure<'a> = &'a dyn Fn(&Record) -> Result<(), CampaignError>;
 #[derive(Debug)]
 pub struct Steps<'a> {
     pub header: NightHeader,
-    pub targets: Targets,
-    pub evidence: Evidence,
+    pub targets: &'a Targets,
+    evidence: Evidence,
     /// The starter of processes.
     pub children: &'a Children,
     /// The program's exit codes.
-    pub exit_codes: ExitCodes,
+    exit_codes: ExitCodes,
     /// The violations that are expected.
     pub known: Issues,
     /// The folder whose coverage counts the night's runs.
-    pub runs_dir: PathBuf,
+    runs_dir: PathBuf,
     /// What the self-test shows if it passes.
     pub self_tested: Option<SelfTested>,
     /// The paths of the programs that only the wrapper scripts of the baseline have started.
-    pub untested: Mutex<BTreeSet<String>>,
+    untested: Mutex<BTreeSet<String>>,
 }
 
 /// A step before it runs.
@@ -73,7 +76,22 @@ fn is_held(Test { step, cell }: &Test) -> bool {
     cell.plan.config.target.is_ours() && !is_replay
 }
 
-impl Steps<'_> {
+impl<'a> Steps<'a> {
+    pub fn new(results: &Results, targets: &'a Targets, children: &'a Children, runs_dir: &Path) -> Self {
+        let header = results.journal.header.clone();
+        Self {
+            targets,
+            evidence: Evidence::of(&results.folder, &results.journal),
+            children,
+            exit_codes: results.codes,
+            known: Issues::of(&header.settings, results.nights()).with_bugs(&results.store.bugs),
+            runs_dir: runs_dir.to_owned(),
+            self_tested: SelfTested::of_this_binary(header.settings.self_test_extent()),
+            untested: Mutex::default(),
+            header,
+        }
+    }
+
     /// Returns what is known of a step before it runs.
     pub fn first_row(&self, due: &Due) -> Record {
         match due {

@@ -1,10 +1,9 @@
 //! Runs a reproducer on the baseline, a build that is thought good, to tell whether its bug is a regression.
 
 use checker::Validity;
-use crate::{attempts::{Sought, held::Reuse}, ledger::{Build, Program}, nightly::settings::flag_text::words, shrink::{Runner, Stop}, statistics::{Comparison, FAILURES, Runs}};
+use crate::{attempts::{Sought, held::Reuse}, ledger::{Build, Program}, nightly::{records::bugs::OnBaseline, settings::flag_text::words}, shrink::{Runner, Stop}, statistics::{Comparison, FAILURES, Runs}};
 use plan::{Plan, config::Config};
 use std::time::Duration;
-use super::result::OnBaseline;
 
 /// The most runs of one reproducer in one night.
 const RUNS_MAX: u32 = 40;

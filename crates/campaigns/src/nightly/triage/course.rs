@@ -5,11 +5,11 @@
 //! earlier runs on the same baseline.
 
 use checker::Validity;
-use crate::{CampaignError, attempts::{Attempt, Sought, held::Reuse}, earlier_rounds::EarlierRounds, ledger::{Build, Found}, nightly::settings, shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial}, statistics::{Comparison, FAILURES, Runs}, triggers};
+use crate::{CampaignError, attempts::{Attempt, Sought, held::Reuse}, earlier_rounds::EarlierRounds, ledger::{Build, Found}, nightly::{records::bugs::{OnBaseline, ReproducerReport, Search, StoredPlan, Triaged}, settings}, shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial}, statistics::{Comparison, FAILURES, Runs}, triggers};
 use explain::bug::Shrunk;
 use plan::{Plan, config::Config, kind::Reduction};
 use std::{path::Path, time::Duration};
-use super::{Due, baseline, plans::{Search, StoredPlan}, result::{OnBaseline, Reproducer, Triaged}};
+use super::{Due, baseline, searches};
 
 const ATTEMPTS_PER_STEP: u32 = 3;
 /// The runs on fresh clusters that confirm a step, and the most that measure the last one's rate.
@@ -72,7 +72,7 @@ impl Best {
     }
 
     /// Returns what a user is told of it.
-    pub fn reproducer(&self, archive: String) -> Reproducer {
+    pub fn reproducer(&self, archive: String) -> ReproducerReport {
         let Self { plan, runs, .. } = self;
         let rounds = Some(&self.earlier).filter(|it| !it.is_empty());
         let rounds = rounds.map_or_default(|it| format!(", {}", it.describe()));
@@ -84,7 +84,7 @@ impl Best {
             passes_without_faults: self.passes_without_faults,
             lead: found.as_ref().and_then(|found| found.lead.clone()),
         });
-        Reproducer {
+        ReproducerReport {
             found,
             shrunk,
             archive,
@@ -197,7 +197,7 @@ impl Course<'_> {
     ) -> Result<bool, Stop> {
         let mut is_finished = true;
         if let Some(search) = search.filter(|search| !search.is_over)
-            && let Some(folder) = search.path(self.night)
+            && let Some(folder) = searches::folder(search, self.night)
         {
             is_finished = in_time(self.shrink(candidate, search, &folder))?;
         }

@@ -1,7 +1,7 @@
 //! Gives a row to each failure that a triage meets on tonight's build, so that it counts like that
 //! of any test. A triage repeats one failure dozens of times, so only the first of each bug gets one.
 
-use crate::{CampaignError, CommandEnd, attempts::Attempt, ledger::{Found, Record, Role, RunOutcome}, nightly::{records::{folders, results::Results}, steps::{evidence::Evidence, issues::Issues}}, shrink::AttemptObserver};
+use crate::{CampaignError, CommandEnd, attempts::Attempt, ledger::{Found, Record, Role, RunOutcome}, nightly::{records::{folders, results::Results}, steps::{evidence::Evidence, issues::Issues, recorder}}, shrink::AttemptObserver};
 use findings::{RunVerdict, Severity};
 use parking_lot::Mutex;
 use plan::Plan;
@@ -68,11 +68,11 @@ impl AttemptObserver for Failures {
         let mut row = row.of_run(plan, &run);
         row.add_verdict(record, plan);
         // It counts even if its files cannot be kept.
-        results.found(&row)?;
+        recorder::found(&mut results, &row)?;
         let folder = folders::run(&night, &row.label)?;
         folders::copy_tree(attempt.run.path(), &folder)?;
         Evidence::of(&night, &results.journal).keep(&run, &mut row, |_| Ok(()))?;
-        results.ended(row).map(drop)
+        recorder::ended(&mut results, row).map(drop)
     }
 }
 
@@ -82,7 +82,7 @@ fn is_wrong_data(bug: &Found) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ExitCodes, ledger::StepReason, nightly::{records::{journal::{NightHeader, NightJournal}, nights::Stored, summary::{Summary, tests::row}}, settings::NightSettings}};
+    use crate::{ExitCodes, ledger::StepReason, nightly::{load, records::{header::NightHeader, journal::NightJournal, summary::{Summary, tests::row}}, settings::NightSettings, views::outputs}};
     use findings::{Finding, Kind};
     use judge::{KeysListed, Verdict};
     use std::fs;
@@ -99,7 +99,7 @@ mod tests {
         for kind in [StepReason::SelfTest, StepReason::Matrix] {
             journal.ended(row("a", kind, RunOutcome::Valid, Some(0))).expect("noted");
         }
-        let stored = Stored::read(nights.path()).expect("readable");
+        let stored = load::stored(nights.path()).expect("readable");
         let results = Results::new(folder.clone(), journal, stored, ExitCodes::EXAMPLE);
         let results = Arc::new(Mutex::new(results));
         let first = Record::new("triage.a".into(), Role::Triage { issue: None }.into());
@@ -117,7 +117,7 @@ mod tests {
         }
         let mut results = results.lock();
         results.journal.is_over().expect("noted");
-        let summary = results.write().expect("written");
+        let summary = outputs::write(&results).expect("written");
         for row in summary.rows.iter().filter(|row| row.outcome == RunOutcome::Invalid) {
             assert!(folder.join(row.archive.as_ref().expect("an archive")).is_file());
             assert!(nights.path().join("failing-plans").is_dir());

@@ -1,10 +1,10 @@
 //! Puts the results of a triage among the files that CI keeps of a nightly run.
 
-use crate::{CampaignError, bug_report, ledger::{Build, Record}, nightly::records::folders, shrink::{Runner, episodes}};
+use crate::{CampaignError, bug_report, ledger::{Build, Record}, nightly::records::{bugs::Triaged, folders}, shrink::{Runner, episodes}};
 use findings::{Finding, Kind, Severity};
 use run_directory::{RunDirectory, run_archive, write_whole};
 use std::path::Path;
-use super::{Due, course::Best, result::Triaged};
+use super::{Due, course::Best, searches};
 
 /// The files of one bug in one nightly run.
 pub struct Files<'a> {
@@ -42,7 +42,7 @@ impl Files<'_> {
         run_archive::write(&evidence.run, &command, &archive)?;
         folders::copy_pages(evidence.run.path(), &archive);
 
-        let search = result.search.as_ref().and_then(|search| search.path(self.night));
+        let search = result.search.as_ref().and_then(|search| searches::folder(search, self.night));
         let episode = search.and_then(|folder| episodes::read(&folder.join(episodes::FILE), build));
         if let Some(episode) = episode.filter(|_| plan.traits().has_schedule) {
             let file = archive.with_file_name(format!("episode.{name}.json"));

@@ -1,22 +1,18 @@
-//! Finds a small reproducer for each new failure of a nightly run, runs it on the baseline, and
-//! repeats the reproducers of open bugs on later builds.
+//! Works on one bug: finds a small reproducer, runs it on the baseline, or repeats it on a later build.
 //!
-//! The `queue` chooses the bugs and their time. The `course` of each starts from its record, and leaves
-//! `files` and a `result`, from which the next record follows. Only its `failures` on tonight's build
+//! In: a bug that is [`Due`], with its time. The `course` starts from the bug's record, and leaves
+//! `files` and a [`Triaged`], from which the next record follows. Only its `failures` on tonight's build
 //! become rows of the ledger. No error leaves this module, so triage can fail a night but not excuse one.
 
 mod baseline;
 mod course;
+mod due;
 mod failures;
 mod files;
-mod plans;
-mod queue;
 mod rerun;
-mod result;
+pub mod searches;
 
-pub use plans::{Search, StoredPlan, adopt_search, remove_unused_searches};
-pub use queue::{Due, LIMIT_MS_MIN};
-pub use result::{Line, Reproducer, Triaged};
+pub use due::Due;
 
 use course::Course;
 use crate::{CampaignError, attempts::OtherSettings, ledger::{Record, Role, Step}, shrink::{Deadline, Runner, Stop}};
@@ -24,25 +20,19 @@ use failures::Failures;
 use files::Files;
 use parking_lot::Mutex;
 use plan::config::{Config, hidden_line};
-use queue::Waiting;
 use std::{io::Write, panic::{AssertUnwindSafe, catch_unwind}, path::{Path, PathBuf}, sync::Arc, time::Instant};
-use super::{records::{bugs::{Bug, Bugs, TestedBuild}, folders, journal::NightHeader, results::Results}, settings::{self, matrix::ReadPlan, targets::Targets}};
+use super::{records::{bugs::{TestedBuild, Triaged}, folders, results::Results}, settings::{self, matrix::ReadPlan, targets::Targets}};
 
 /// The triage of one nightly run.
 #[derive(Debug)]
 pub struct Triage {
     night: PathBuf,
-    /// The work that earlier nightly runs have left for tonight's builds.
-    waiting: Vec<Waiting>,
     baseline: Option<Config>,
 }
 
 impl Triage {
-    pub fn new(night: &Path, header: &NightHeader, bugs: &Bugs, targets: &Targets) -> Self {
-        let is_own = |bug: &&Bug| header.shard.has_name(bug.key.as_bytes());
-        let open = bugs.0.values().filter(|bug| bug.is_followed() && !bug.plans.is_empty());
-        let waiting = open.filter(is_own).flat_map(|bug| Waiting::of(bug, night, targets));
-        Self { night: night.to_owned(), waiting: waiting.collect(), baseline: None }
+    pub fn new(night: &Path) -> Self {
+        Self { night: night.to_owned(), baseline: None }
     }
 
     /// Takes the user's baseline. The error says why it is left out.
@@ -50,23 +40,6 @@ impl Triage {
         let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
         self.baseline = Some(settings::baseline::read(text, read).map_err(unusable)?);
         Ok(())
-    }
-
-    /// Returns the time that the tests should leave. A matrix may need all of its own to pass.
-    pub fn reserved_ms(&self, results: &Results, targets: &Targets) -> u64 {
-        let settings = &results.journal.header.settings;
-        let is_needed = if settings.sweep == Some(true) {
-            !queue::all(&self.waiting, results, targets).is_empty()
-        } else {
-            queue::all(&[], results, targets).iter().any(|due| due.bug.is_open())
-        };
-        if is_needed { queue::left_ms(&results.journal) } else { 0 }
-    }
-
-    /// Returns the next bug. One that a test has shown is due even if no time is left, so that its
-    /// search is begun.
-    pub fn next(&self, results: &Results, targets: &Targets, left_ms: u64) -> Option<Due> {
-        queue::first(queue::all(&self.waiting, results, targets), &results.journal, left_ms)
     }
 
     /// Works on a bug. Returns `None` if the nightly run was interrupted.
@@ -149,7 +122,7 @@ impl Triage {
         if let Some(search) = &result.search
             && !results.lock().journal.header.shard.is_whole()
         {
-            text::complain(search.hand_over(&self.night));
+            text::complain(searches::hand_over(search, &self.night));
         }
         ended
     }

@@ -4,16 +4,10 @@
 //! of tonight's failed runs run once more, cut after their failures. The first that recurs is the
 //! search's start, and the reproducer until a smaller one is found.
 
-use super::{
-    course::{Best, Course},
-    plans::Search,
-};
-use crate::{
-    earlier_rounds::EarlierRounds,
-    shrink::{self, Stop},
-};
+use crate::{earlier_rounds::EarlierRounds, nightly::records::bugs::Search, shrink::{self, Stop}};
 use plan::{Plan, kind::Reduction};
 use std::time::Duration;
+use super::{course::{Best, Course}, searches};
 
 /// The most plans that are run again.
 const PLANS_MAX: usize = 3;
@@ -25,7 +19,7 @@ impl Course<'_> {
     pub(super) fn start(&mut self) -> Result<(Option<Search>, Option<Best>), Stop> {
         let (due, night) = (self.due, self.night);
         let earlier = due.earlier_search(night);
-        if earlier.as_ref().is_some_and(|search| search.has_begun(night)) {
+        if earlier.as_ref().is_some_and(|search| searches::has_begun(search, night)) {
             return Ok((earlier, None));
         }
         let tonight = due.rows.iter().map(|row| due.search_from(row, night));
@@ -44,7 +38,7 @@ impl Course<'_> {
 
     /// Runs the plan of a search on a fresh cluster, if that leaves the time `spare`.
     fn rerun(&mut self, search: &Search, spare: Duration) -> Result<Option<Best>, Stop> {
-        let Some(folder) = search.path(self.night) else { return Ok(None) };
+        let Some(folder) = searches::folder(search, self.night) else { return Ok(None) };
         let plan = Plan::read(&folder.join("plan.json"))?;
         if !matches!(plan.traits().reduction, Reduction::OfSchedule) {
             return Ok(None);

@@ -4,8 +4,9 @@
 //! In: a [`Summary`]. Out: lines `::error title=…::…`. GitHub shows ten of each kind for a step, so
 //! the worst come first.
 
-use crate::{ledger::{Record, RunOutcome, StepReason}, nightly::records::{bugs::Card, summary::Summary}};
+use crate::{ledger::{Record, RunOutcome, StepReason}, nightly::records::summary::Summary};
 use std::path::Path;
+use super::card::{Card, cards};
 use text::escaped;
 
 /// Returns the lines.
@@ -13,8 +14,7 @@ pub fn lines(summary: &Summary) -> Vec<String> {
     let mut rows: Vec<_> = summary.undecided().collect();
     rows.sort_by_key(|row| std::cmp::Reverse(row.outcome));
     let counts = line("notice", &summary.answer(), &summary.counts());
-    let bugs = summary
-        .cards(Path::new(""))
+    let bugs = cards(summary, Path::new(""))
         .filter(|it| it.bug.is_news_of(&summary.name))
         .map(|it| of_bug(&it));
     bugs.chain(rows.into_iter().map(of_row)).chain([counts]).collect()

@@ -11,10 +11,11 @@
 //!
 //! All text goes through [`escaped`], which leaves only characters that XML allows.
 
-use crate::{CampaignError, ledger::{Record, Role, RunOutcome, Skipped, StepReason, request_name}, nightly::records::{bugs::Card, self_tests, summary::Summary}};
+use crate::{CampaignError, ledger::{Record, Role, RunOutcome, Skipped, StepReason, request_name}, nightly::records::{summary::Summary, trust}};
 use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::{path::Path, time::Duration};
+use super::card::{Card, cards};
 use text::escaped;
 
 const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same command to resume";
@@ -23,7 +24,7 @@ const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same comma
 pub fn xml(summary: &Summary) -> Result<String, CampaignError> {
     let mut report = Report::new(format!("jepsen-tikv nightly, seed {}", summary.seed));
     let mut bugs = TestSuite::new("bugs");
-    bugs.add_test_cases(summary.cards(Path::new("")).map(|card| of_bug(&card)));
+    bugs.add_test_cases(cards(summary, Path::new("")).map(|card| of_bug(&card)));
     report.add_test_suites(Some(bugs).filter(|suite| !suite.test_cases.is_empty()));
     for kind in StepReason::ALL {
         let mut suite = TestSuite::new(kind.to_string());
@@ -102,7 +103,7 @@ fn not_repeated(Skipped { label, reason, .. }: &Skipped) -> TestCase {
 }
 
 fn case(row: &Record, summary: &Summary) -> TestCase {
-    let was_retried = self_tests::was_retried(row, &summary.rows);
+    let was_retried = trust::was_retried(row, &summary.rows);
     let command = escaped(summary.reproducer(row, Path::new("")));
     let status = match row.outcome {
         RunOutcome::Valid => TestCaseStatus::success(),

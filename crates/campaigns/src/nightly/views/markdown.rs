@@ -2,8 +2,9 @@
 //!
 //! In: a [`Summary`]. Out: Markdown. Decides nothing.
 
-use crate::{ledger::{Record, Skip}, markdown_text::{Place, literal}, nightly::{records::{bugs::{BugView, Card, State}, self_tests, summary::{Summary, Trend}}, steps::issues::TimesShown, triage::Line}, warnings::Warned};
+use crate::{ledger::{Record, Skip}, markdown_text::{Place, literal}, nightly::records::{bugs::{BugView, State}, summary::{Summary, times_shown::TimesShown, trend::Trend}, trust}, warnings::Warned};
 use std::{fmt::Write as _, path::Path};
+use super::{card::{Card, cards}, triage_lines::Line};
 use text::words::counted;
 
 /// The length of the longest list that is not folded.
@@ -25,7 +26,7 @@ pub fn text(summary: &Summary) -> String {
         time_spent(summary)
     );
     text.extend(rounds_ran(summary).map(|it| it + "\n\n"));
-    if let Some(sentence) = self_tests::distrust(&summary.rows) {
+    if let Some(sentence) = trust::distrust(&summary.rows) {
         let _ = writeln!(text, "**{}{}.**\n", sentence[..1].to_uppercase(), &sentence[1..]);
     }
     for note in &summary.notes {
@@ -131,7 +132,7 @@ fn warnings(summary: &Summary, text: &mut String) {
 }
 
 fn failures(summary: &Summary, text: &mut String) {
-    for card in summary.cards(Path::new("")) {
+    for card in cards(summary, Path::new("")) {
         let _ =
             writeln!(text, "## {} ({})\n", inline(&card.bug.found.title), card.bug.state.word());
         bug(&card, text);

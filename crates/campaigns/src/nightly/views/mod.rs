@@ -1,5 +1,8 @@
 //! Renders a summary for people and CI systems. Decides nothing.
 
+mod card;
+mod triage_lines;
+pub mod outputs;
 pub mod annotations;
 pub mod junit;
 pub mod markdown;

@@ -1,9 +1,9 @@
 //! The result of a nightly run on stdout, grouped by finding. In: a [`Summary`]. Out: lines.
 
-use crate::{ledger::{Record, Role, RunOutcome, Skip, StepReason}, nightly::{records::{bugs::{BugView, Card, State}, folders, self_tests, summary::Summary}, triage::{Line, Triaged}}};
+use crate::{ledger::{Record, Role, RunOutcome, Skip, StepReason}, nightly::records::{bugs::{BugView, State, Triaged}, folders, summary::Summary, trust}};
 use report::{Form, command_lines};
 use std::path::Path;
-use super::{markdown, page};
+use super::{card::{Card, cards}, markdown, page, triage_lines::{self, Line}};
 use text::words::{counted, wrapped};
 
 /// Returns the lines, escaped and wrapped. `night` is the folder of the nightly run.
@@ -12,7 +12,7 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     let so_far = if summary.over.is_none() { "interrupted; so far: " } else { "" };
     page.text(&summary.outcome.word().to_uppercase(), &format!("{so_far}{}", summary.answer()));
     page.text("runs", &markdown::tally(summary));
-    summary.cards(night).for_each(|it| page.bug(&it, night));
+    cards(summary, night).for_each(|it| page.bug(&it, night));
     for row in summary.undecided() {
         page.undecided(row, summary, night);
     }
@@ -29,7 +29,7 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
         }
     }
     page.lines.extend(summary.warnings(night).lines(form));
-    for sentence in self_tests::distrust(&summary.rows)
+    for sentence in trust::distrust(&summary.rows)
         .into_iter()
         .chain(summary.notes.iter().map(String::as_str))
     {
@@ -67,7 +67,7 @@ pub fn ended(row: &Record, label: &str) -> String {
 
 /// Returns the line about a triage that has ended.
 pub fn triaged(result: &Triaged) -> String {
-    let lines = result.lines();
+    let lines = triage_lines::of(result);
     let main = lines.iter().find(|it| it.label != "plan").map_or("", |it| &it.text);
     format!("{:8}{:>4.0} s  {}: {main}", "triage", result.seconds, result.title)
 }

@@ -2,7 +2,7 @@
 //! nights an older cache is unpacked, the folder is turned into that of a release without records,
 //! and `disk-limit` removes what it may.
 
-use crate::{ExitCodes, attempts::sought, nightly::records::{folders, nights::{Nights, Stored, all_in, earlier::name_of}, results::Results}, shrink::Wanted};
+use crate::{ExitCodes, attempts::sought, nightly::{clean_up, load, records::{folders::{self, name_of}, nights::{Nights, all_in, stored::Stored}, results::Results, summarize}}, shrink::Wanted};
 use plan::{Plan, config::Config};
 use rand::RngExt;
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ use super::{*, model_tests::{World, folder, header, truth_of}};
 const NIGHTS: u32 = 16;
 
 fn records(root: &Path, world: &World) -> Stored {
-    let mut stored = Stored::read(root).expect("readable");
+    let mut stored = load::stored(root).expect("readable");
     stored.store.bugs.keep_declared(&world.known_issues());
     stored
 }
@@ -49,7 +49,7 @@ fn night(root: &Path, world: &mut World, number: u32) -> Results {
     results.count_bugs().expect("saved");
     fs::write(
         path.join("summary.json"),
-        json!(crate::nightly::records::summary::Summary::of(&results)).to_string(),
+        json!(summarize::summary(&results)).to_string(),
     )
     .expect("written");
     world.check(&before, &results.store.bugs, &name_of(&path));
@@ -166,7 +166,7 @@ fn no_cache_migration_or_disk_limit_loses_what_a_record_has() {
                 }
                 _ => {
                     let before = archives(root, &bugs);
-                    results.clean_up(Some(1));
+                    clean_up::after(&mut results, Some(1));
                     assert_eq!(archives(root, &bugs), before);
                     kept_archives += before.len();
                 }

@@ -6,7 +6,7 @@
 use crate::ledger::Record;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use super::{OnTarget, TestedBuild};
+use super::TestedBuild;
 
 /// The most hashes for one role. A server has two for each build.
 const HASHES_MAX: usize = 256;
@@ -57,7 +57,7 @@ impl KnownBuilds {
     }
 
     /// A part that one of the `failed` builds had too is not why a run passes.
-    fn has_part_of(&self, build: &TestedBuild, failed: &VecDeque<TestedBuild>) -> bool {
+    pub(super) fn has_part_of(&self, build: &TestedBuild, failed: &VecDeque<TestedBuild>) -> bool {
         let is_known = |(role, hash): &(&str, String)| {
             self.0.get(*role).is_some_and(|hashes| hashes.contains(hash))
         };
@@ -73,35 +73,3 @@ pub fn distinct_builds(rows: &[Record]) -> Vec<TestedBuild> {
     distinct.into_iter().map(|(builds, defects)| TestedBuild::of(builds, defects)).collect()
 }
 
-impl OnTarget {
-    /// Returns true if a build came after all that showed the bug, so that it can prove a fix.
-    pub(crate) fn showed_before(&self, build: &TestedBuild) -> bool {
-        self.came_after(build, &self.shown_on)
-    }
-
-    /// Returns true if a build came after all on which the reproducer failed.
-    pub(crate) fn reproduced_before(&self, build: &TestedBuild) -> bool {
-        self.came_after(build, &self.reproduced_on)
-    }
-
-    fn came_after(&self, build: &TestedBuild, failed: &VecDeque<TestedBuild>) -> bool {
-        build.is_later_than(failed)
-            && self.earlier.as_ref().is_none_or(|earlier| !earlier.has_part_of(build, failed))
-    }
-
-    /// Notes which builds the folder knew when the bug showed on this one.
-    pub(super) fn note_earlier(&mut self, build: &TestedBuild, known: &KnownBuilds) {
-        // An old build that shows the bug does not make the newer ones any older.
-        let is_old = !self.showed_before(build)
-            || self.passed_on.as_ref().is_some_and(|passed| build.is_older_than(passed));
-        let earlier = self.earlier.get_or_insert_default();
-        if is_old {
-            return;
-        }
-        let mut others = known.clone();
-        for shown in self.shown_on.iter().chain([build]) {
-            others.remove(shown);
-        }
-        earlier.add_rivals_of(build, &others);
-    }
-}

@@ -1,225 +1,39 @@
-//! The bugs of a folder of nightly runs: one stored record for each.
+//! The bugs of a folder of nightly runs: one stored record for each. Pure.
 //!
-//! The journal of a nightly run gives `observation`s. This module finds the bug to which each belongs,
-//! `record` returns the next state of that bug, and `store` keeps it. All reports are made from a
-//! `view` of the records. Only `store`, its `catch_up` and the `links` of a view touch files.
+//! The journal of a nightly run gives `observation`s. The `collection` finds the bug to which each
+//! belongs, and `record` returns the next state of that bug. All reports are made from a `view` of
+//! the records.
 //!
 //! A crash is known by its signature. Wrong data is known only by its kind, so a failure counts as
 //! the bug of that kind until its reproducer has stopped failing and another plan fails instead.
 
 mod build;
-mod card;
-mod catch_up;
+mod collection;
 #[cfg(test)]
 mod folder_model_tests;
+mod key;
 mod known_builds;
-mod links;
 #[cfg(test)]
 mod model_tests;
+mod moment;
 mod observation;
+mod on_target;
+mod plans;
 mod record;
-mod store;
 #[cfg(test)]
 pub mod tests;
+mod triaged;
 mod version;
 mod view;
 
 pub use build::TestedBuild;
-pub use card::Card;
+pub use collection::Bugs;
+pub use key::stem;
 pub use known_builds::{KnownBuilds, distinct_builds};
+pub use moment::Moment;
 pub use observation::Observation;
-pub use record::{Bug, Moment, OnTarget, Reproduced, Reproducer, Shown};
-pub use store::BugStore;
-pub use view::{BugView, State, Tonight};
-
-use crate::{known::KnownIssue, ledger::Found, nightly::{settings::Origin, triage::Triaged}};
-use observation::{Event, Sighting};
-use run_directory::file_name;
-use std::collections::BTreeMap;
-
-/// All records, by key.
-#[derive(Debug, Clone, Default, PartialEq)]
-pub struct Bugs(pub BTreeMap<String, Bug>);
-
-/// Returns the key of the first bug with an identity. So a folder that has lost its records gives
-/// a bug the same key again.
-pub fn stem(identity: &str) -> String {
-    let is_plain = |letter: &char| letter.is_ascii_alphanumeric() || *letter == '-';
-    let kind: String = identity.chars().take_while(is_plain).take(40).collect();
-    file_name::of(&format!("{kind}-{}", plan::hash(identity.as_bytes())))
-}
-
-impl Bugs {
-    /// Counts those observations that no record has counted yet.
-    pub fn count(&mut self, observations: impl IntoIterator<Item = Observation>) {
-        let mut last_counted = BTreeMap::new();
-        for observation in observations {
-            let last = last_counted.entry(observation.source.clone()).or_insert_with(|| {
-                let all = self.0.values().flat_map(|bug| &bug.counted);
-                all.filter_map(|(_, sources)| sources.get(&observation.source)).copied().max()
-            });
-            if Some(observation.number) > *last {
-                self.observe(&observation);
-            }
-        }
-    }
-
-    /// Returns the bugs that a saved plan has shown.
-    pub fn of_plan<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Bug> {
-        self.0.values().filter(move |bug| bug.plans.contains(name))
-    }
-
-    /// Returns true if a saved plan has shown bugs, and all of them are fixed.
-    pub fn are_fixed(&self, name: &str) -> bool {
-        self.of_plan(name).map(|bug| bug.fixed().is_some()).min().unwrap_or(false)
-    }
-
-    /// Returns true if a saved plan has shown bugs, and none of them would fail the job.
-    pub fn are_fixed_or_declared(&self, name: &str) -> bool {
-        let is_settled = |bug: &Bug| bug.fixed().is_some() || bug.shown.found.is_declared();
-        self.of_plan(name).map(is_settled).min().unwrap_or(false)
-    }
-
-    /// Returns true if a saved plan repeats the bug of a declared failure.
-    pub fn have_plan_for(&self, found: &Found) -> bool {
-        let names = [&*found.identity, found.undeclared_identity()];
-        self.0
-            .values()
-            .any(|bug| !bug.plans.is_empty() && names.contains(&&*bug.shown.found.identity))
-    }
-
-    /// Lets the bugs count again that a user had declared as known issues, and no longer does.
-    pub fn keep_declared(&mut self, issues: &[KnownIssue]) {
-        for bug in self.0.values_mut() {
-            let reproduced = bug.reproducer.as_mut().map(|own| &mut own.shown.found);
-            for found in reproduced.into_iter().chain([&mut bug.shown.found]) {
-                if issues.iter().all(|issue| issue.name != found.identity)
-                    && let Some(identity) = found.covers.take()
-                {
-                    found.identity = identity;
-                    found.known = false;
-                }
-            }
-        }
-    }
-
-    /// Lets the facts of one night count for another, which has replaced it.
-    pub fn rename_night(&mut self, old: &str, new: &str) {
-        for bug in self.0.values_mut() {
-            if bug.counted.iter().any(|(night, _)| night == old) {
-                bug.sources_of(new);
-            }
-            let mut names = vec![&mut bug.first.night, &mut bug.shown.last.night];
-            names.extend(&mut bug.returned);
-            names.extend(bug.shown.evidence.as_mut().map(|evidence| &mut evidence.night));
-            let triage = bug.reproducer.as_mut().and_then(|reproducer| reproducer.triage.as_mut());
-            names.extend(triage.map(|triage| &mut triage.night));
-            let proofs = bug.targets.iter_mut().filter_map(|target| target.fixed.as_mut());
-            names.extend(proofs.map(|proof| &mut proof.on.night));
-            for name in names.into_iter().filter(|name| *name == old) {
-                new.clone_into(name);
-            }
-        }
-    }
-
-    fn observe(&mut self, observation: &Observation) {
-        let origin = &observation.origin;
-        let key = match &observation.event {
-            Event::Shown(sighting) => {
-                let owner = self.owner(sighting, observation).map(|bug| bug.key.clone());
-                Some(owner.unwrap_or_else(|| self.new_key(&sighting.found.identity)))
-            }
-            Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
-            // A shard has given its own keys to the bugs that were new.
-            Event::Triaged(result) => {
-                let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
-                let own = self.on_kind(origin).find(|bug| bug.key == result.key);
-                let own = own.map(|bug| bug.key.clone());
-                own.or_else(|| self.key_of(&result.identity, origin))
-                    .or_else(|| self.on_kind(origin).find(goes_by).map(|bug| bug.key.clone()))
-            }
-        };
-        let Some(key) = key else { return };
-        let bug = self.0.remove(&key).unwrap_or_else(|| Bug { key: key.clone(), ..Bug::default() });
-        self.0.insert(key.clone(), bug.next(observation));
-        if let Event::Triaged(result) = &observation.event {
-            self.learn_from_triage(&key, result, observation);
-        }
-    }
-
-    /// Gives a second bug of one kind its own record, and notes the other names of a failure.
-    fn learn_from_triage(&mut self, key: &str, result: &Triaged, observation: &Observation) {
-        let new_key = self.new_key(&result.identity);
-        // The second bug may have got its record on another target.
-        let is_second = |bug: &&Bug| {
-            bug.key != key && bug.is_open() && bug.shown.found.identity == result.identity
-        };
-        let second = self.on_kind(&observation.origin).find(is_second).cloned();
-        let mut names = result.other_names.clone();
-        // Two records are never merged because one run showed both.
-        names.retain(|identity, _| self.key_of(identity, &observation.origin).is_none());
-        let Some(bug) = self.0.get_mut(key) else { return };
-        if bug.is_mistaken_for(result, &observation.origin) {
-            let failures = bug.split_off(new_key, observation);
-            let mut other = second.unwrap_or_else(|| failures.clone());
-            other.plans.extend(failures.plans);
-            other.symptoms.extend(names);
-            self.0.insert(other.key.clone(), other.next(observation));
-        } else if !bug.is_stale_on(&observation.origin) {
-            bug.symptoms.extend(names);
-        }
-    }
-
-    /// Returns the record that a failure fits best.
-    fn owner(&self, sighting: &Sighting, observation: &Observation) -> Option<&Bug> {
-        let found = &sighting.found;
-        let fit = |bug: &Bug| {
-            let own = &bug.shown.found;
-            let has_name = own.has_identity_of(found);
-            let is_declared_now = !own.known
-                && found.covers.as_ref() == Some(&own.identity)
-                && bug.shown.last.night != observation.at.night;
-            // One issue can cover several bugs, and each keeps its record.
-            let is_exact = has_name && own.covers == found.covers || is_declared_now;
-            let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
-            let is_symptom = bug.symptoms.contains_key(&found.identity)
-                || bug.is_open() && own.is_anomaly() && found.is_anomaly();
-            let is_candidate = is_exact || has_name || is_symptom && has_trigger && !found.known;
-            let is_stale = bug.is_stale_on(&observation.origin);
-            let is_own_plan = sighting.repeats.as_ref() == Some(&bug.key);
-            is_candidate.then_some((
-                is_exact,
-                has_name,
-                is_own_plan,
-                bug.fixed().is_none(),
-                !is_stale,
-                has_trigger,
-            ))
-        };
-        let fitting = self.on_kind(&observation.origin).filter_map(|bug| Some((fit(bug)?, bug)));
-        fitting.max_by_key(|(fit, bug)| (*fit, &bug.shown.last.began)).map(|(_, bug)| bug)
-    }
-
-    /// Returns the key of the bug that last showed with an identity.
-    fn key_of(&self, identity: &str, origin: &Origin) -> Option<String> {
-        let alike =
-            self.on_kind(origin).filter(|bug| bug.shown.found.undeclared_identity() == identity);
-        alike.max_by_key(|bug| &bug.shown.last.began).map(|bug| bug.key.clone())
-    }
-
-    /// A plan runs on one kind of target only, so each kind has its own records.
-    fn on_kind<'a>(&'a self, origin: &Origin) -> impl Iterator<Item = &'a Bug> + use<'a> {
-        let kind = origin.kind().to_owned();
-        let is_alike = move |target: &OnTarget| target.origin.kind() == kind;
-        self.0
-            .values()
-            .filter(move |bug| bug.targets.is_empty() || bug.targets.iter().any(&is_alike))
-    }
-
-    fn new_key(&self, identity: &str) -> String {
-        let stem = stem(identity);
-        let numbered = (2..=self.0.len() + 1).map(|number| format!("{stem}-{number}"));
-        let mut keys = std::iter::once(stem.clone()).chain(numbered);
-        keys.find(|key| !self.0.contains_key(key)).unwrap_or_default()
-    }
-}
+pub use on_target::OnTarget;
+pub use plans::{Search, StoredPlan};
+pub use record::{Bug, Reproduced, Reproducer, Shown};
+pub use triaged::{OnBaseline, ReproducerReport, Triaged};
+pub use view::{BugView, Links, State, Tonight};

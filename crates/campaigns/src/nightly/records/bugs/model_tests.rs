@@ -6,10 +6,10 @@
 //! what can happen to the files of whole nights.
 
 use checker::Validity;
-use crate::{known::KnownIssue, ledger::{Build, Program, Record, Step}, nightly::{records::journal::NightHeader, settings::NightSettings}, statistics::{Comparison, FAILURES, Runs}};
+use crate::{known::KnownIssue, ledger::{Build, Program, Record, Step}, nightly::{load, records::header::NightHeader, settings::{NightSettings, Origin}}, statistics::{Comparison, FAILURES, Runs}};
 use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::json;
-use std::{collections::BTreeSet, path::Path, sync::Arc};
+use std::{collections::{BTreeMap, BTreeSet}, path::Path, sync::Arc};
 use super::{*, tests::{declared, failed, passed, with_plan}};
 
 /// Ten minutes of triage, at half a minute for each run.
@@ -296,7 +296,7 @@ impl World {
         }
         let issues = self.known_issues();
         let read = || {
-            let mut store = BugStore::read(folder, &[]).expect("readable");
+            let mut store = load::bug_store(folder, &[]).expect("readable");
             store.bugs.keep_declared(&issues);
             store
         };

@@ -7,12 +7,12 @@
 //! - Only passes on builds that came after all which showed the bug count towards a fix.
 //! - A run without a verdict changes nothing.
 
-use crate::{ledger::Found, nightly::{settings::Origin, triage::{self, Search, StoredPlan, Triaged}}, statistics::{FAILURES, Runs}};
+use crate::{ledger::Found, nightly::settings::Origin, statistics::Runs};
 use explain::{Trigger, bug::{Diagnosis, Failures, Shrunk}};
 use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use super::{KnownBuilds, TestedBuild, observation::{Event, Observation, Sighting}};
+use super::{Moment, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild, Triaged, observation::{Event, Observation, Sighting}};
 
 /// The plans of the track record hardly ever miss their bugs, so few passes prove a fix.
 const REGISTERED_PLAN_PASSES: u32 = 5;
@@ -48,16 +48,6 @@ pub struct Bug {
     pub targets: Vec<OnTarget>,
     /// The number of the last observation from each source, for each of its last few nights.
     pub counted: VecDeque<(String, BTreeMap<String, u64>)>,
-}
-
-/// A night and a build.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Moment {
-    /// The name of the night's directory.
-    pub night: String,
-    pub began: String,
-    pub build: String,
 }
 
 /// How a bug has shown so far.
@@ -108,35 +98,6 @@ pub struct Reproduced {
     pub night: String,
     #[serde(flatten)]
     pub result: Triaged,
-}
-
-/// What one target has shown.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", default)]
-pub struct OnTarget {
-    pub origin: Origin,
-    /// The builds that showed the bug, and those of them on which its reproducer failed.
-    pub(crate) shown_on: VecDeque<TestedBuild>,
-    pub(crate) reproduced_on: VecDeque<TestedBuild>,
-    /// The other builds that the folder knew by then. Earlier releases did not store them.
-    pub(crate) earlier: Option<KnownBuilds>,
-    /// The last build on which it passed.
-    pub passed_on: Option<TestedBuild>,
-    /// The passes of the reproducer on later builds than those on which it failed.
-    pub streak: u32,
-    /// The part of them that came after the bug last showed.
-    pub passes: u32,
-    pub fixed: Option<Fixed>,
-}
-
-/// The proof of a fix.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Fixed {
-    #[serde(flatten)]
-    pub on: Moment,
-    /// The runs of the reproducer since the bug last showed.
-    pub runs: Runs,
 }
 
 impl Bug {
@@ -209,7 +170,7 @@ impl Bug {
         self.last_reproduced()?.shrunk.as_ref()
     }
 
-    fn last_reproduced(&self) -> Option<&triage::Reproducer> {
+    fn last_reproduced(&self) -> Option<&ReproducerReport> {
         self.reproducer.as_ref()?.triage.as_ref()?.result.reproducer.as_ref()
     }
 
@@ -355,10 +316,6 @@ impl Bug {
     }
 
     fn note_settings(&mut self, settings: &[ServerSetting]) {
-        // An earlier release may have stored its plans with any settings.
-        if self.settings.is_empty() && self.shown.nights > 0 {
-            self.settings.push(Vec::new());
-        }
         if !self.settings.iter().any(|known| known == settings) {
             // The first list stays, because the oldest plan has it.
             self.settings.truncate(REMEMBERED_MAX - 1);
@@ -504,14 +461,6 @@ impl Bug {
             reproducer.shown = self.shown.clone();
             self.plans = BTreeSet::from([self.key.clone()]);
         }
-    }
-}
-
-impl Triaged {
-    /// Returns true if it has found a new plan, and measured its rate.
-    fn has_reliable_plan(&self) -> bool {
-        let runs = self.reproducer.as_ref().map_or_default(|report| report.runs);
-        self.plan.is_some() && runs.failed >= FAILURES
     }
 }
 

@@ -1,7 +1,7 @@
-use crate::{ExitCodes, attempts::sought, ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason}, nightly::{records::{journal::{self, NightHeader}, nights::{Nights, Stored, earlier::name_of}, results::Results, summary::{Summary, tests::row}}, settings::NightSettings, triage::{self, StoredPlan}}, statistics::Runs};
+use crate::{ExitCodes, attempts::sought, ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason}, nightly::{load, records::{clock, folders::name_of, header::NightHeader, journal, nights::{Nights, stored::Stored}, results::Results, summarize, summary::{Summary, tests::row}}, settings::NightSettings, steps::recorder, triage, views::outputs}, statistics::Runs};
 use findings::Severity;
-use std::{collections::BTreeSet, fs, path::Path};
-use super::*;
+use std::{collections::{BTreeMap, BTreeSet}, fs, path::Path};
+use super::{*, StoredPlan};
 
 /// A folder of nights whose runs are on one target.
 pub struct Folder {
@@ -43,7 +43,7 @@ pub fn with_plan(result: Triaged, id: &str, runs: Runs) -> Triaged {
         trigger: BTreeSet::new(),
         search: String::new(),
     };
-    let reproducer = Some(triage::Reproducer { runs, ..triage::Reproducer::default() });
+    let reproducer = Some(ReproducerReport { runs, ..ReproducerReport::default() });
     Triaged { plan: Some(plan), reproducer, recurred: true, finished: true, ..result }
 }
 
@@ -62,7 +62,7 @@ impl Folder {
     }
 
     pub fn bugs(&self) -> Bugs {
-        Stored::read(self.path()).expect("readable").store.bugs
+        load::stored(self.path()).expect("readable").store.bugs
     }
 
     fn on(&mut self, version: &str, commit: &str) -> &mut Self {
@@ -72,22 +72,21 @@ impl Folder {
 
     /// Runs a night to its end.
     pub fn night(&mut self, rows: Vec<Record>) -> Results {
-        journal::tests::pass_a_day();
+        clock::tests::pass_a_day();
         let nights = Nights::open(self.path()).expect("opened");
-        let stored = Stored::read(self.path()).expect("readable");
+        let stored = load::stored(self.path()).expect("readable");
         let (folder, journal) =
             nights.begin(NightHeader::now(7, NightSettings::default())).expect("begun");
         let mut results = Results::new(folder, journal, stored, ExitCodes::EXAMPLE);
-        results
-            .ended(row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0)))
+        recorder::ended(&mut results, row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0)))
             .expect("noted");
         for mut row in rows.into_iter().chain([passed()]) {
             row.step.target = "embedded-1".into();
             row.builds = vec![self.build.clone()];
-            results.ended(row).expect("noted");
+            recorder::ended(&mut results, row).expect("noted");
         }
         results.journal.is_over().expect("noted");
-        results.write().expect("written");
+        outputs::write(&results).expect("written");
         results
     }
 
@@ -104,7 +103,7 @@ impl Folder {
                 rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
                 ..Triaged::default()
             });
-            results.triaged(result).expect("noted");
+            recorder::triaged(&mut results, result).expect("noted");
         }
         let state = |bug: &BugView| {
             let key = bug.key.replace(&stem(&bug.found.identity), &bug.found.identity);
@@ -115,7 +114,7 @@ impl Folder {
                 .collect::<Vec<_>>()
                 .join(": ")
         };
-        Summary::of(&results).bugs.iter().map(state).collect::<Vec<_>>().join(" | ")
+        summarize::summary(&results).bugs.iter().map(state).collect::<Vec<_>>().join(" | ")
     }
 
     /// Returns a folder with a bug whose reproducer always fails.
@@ -239,7 +238,7 @@ fn a_bug_that_was_declared_before_it_showed_gets_one_saved_plan() {
         fs::create_dir(&run).expect("created");
         fs::write(run.join("plan.json"), label).expect("written");
         let row = Record { label: label.into(), run: Some(label.into()), ..declared("ours", "a") };
-        results.ended(row).expect("noted");
+        recorder::ended(&mut results, row).expect("noted");
     }
     let bug = &folder.bugs().0[&stem("ours")];
     assert!(bug.is_followed() && bug.plans.iter().eq(["first-7"]), "{bug:?}");
@@ -321,7 +320,7 @@ fn a_bug_that_was_not_seen_leads_to_its_archives_or_else_to_its_saved_plan() {
         fs::write(archives.join(name), "").expect("written");
     }
     let mut links = || {
-        let summary = Summary::of(&folder.night(Vec::new()));
+        let summary = summarize::summary(&folder.night(Vec::new()));
         let card = Card::of(&summary.bugs[0], &summary, Path::new("nights/tonight"));
         let text = [card.files, Vec::from_iter(card.command)].concat().join("\n");
         text.replace(&first, "FIRST").replace(&stem("a"), "KEY")
@@ -377,7 +376,7 @@ fn a_reproducer_replaces_the_saved_plans_and_a_lost_record_keeps_its_key() {
     assert!(record.with_extension("damaged").is_file());
     fs::write(&record, r#"{"format": "jepsen-tikv bug", "version": 2}"#).expect("written");
     assert!(
-        Stored::read(folder.path()).expect_err("refused").to_string().contains("a later release")
+        load::stored(folder.path()).expect_err("refused").to_string().contains("a later release")
     );
 }
 
@@ -402,7 +401,7 @@ fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reprod
         run
     };
     let issue = |results: &Results| {
-        let summary = Summary::of(results);
+        let summary = summarize::summary(results);
         crate::nightly::views::markdown::issue(
             &Card::of(&summary.bugs[0], &summary, Path::new("")),
             &summary,
@@ -423,7 +422,7 @@ fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reprod
         Triaged { key: stem("diverged"), target: "embedded-1".into(), ..Triaged::default() };
     let mut calm = with_plan(first, "calm", ALWAYS);
     calm.reproducer.as_mut().expect("a reproducer").shrunk = Some(Shrunk::default());
-    results.triaged(calm).expect("noted");
+    recorder::triaged(&mut results, calm).expect("noted");
     let text = issue(&results);
     assert!(
         text.contains("none: its reproducer has no faults") && !text.contains("restart"),

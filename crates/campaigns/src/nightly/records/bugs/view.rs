@@ -1,11 +1,11 @@
 //! [`BugView`]: a record as one nightly run sees it, which is an entry of `bugs` in `summary.json`.
 //! Every report is made from these. Pure.
 
-use crate::{ledger::{Found, Record, RunOutcome}, nightly::{settings::{NightSettings, Origin}, triage::Triaged}, statistics::Runs};
+use crate::{ledger::{Found, Record, RunOutcome}, nightly::settings::{NightSettings, Origin}, statistics::Runs};
 use explain::bug::Diagnosis;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
-use super::{Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild, links::Links, record::{Evidence, Fixed}};
+use std::{collections::{BTreeMap, BTreeSet}, path::PathBuf};
+use super::{Bug, Bugs, Links, Moment, OnTarget, Reproduced, TestedBuild, Triaged, on_target::Fixed, record::Evidence};
 
 /// The most bugs without news that a summary lists.
 const QUIET_MAX: usize = 50;
@@ -53,6 +53,17 @@ pub struct BugView {
     pub fixed: Option<Fixed>,
     /// Why a bug that did not show is not fixed, and what to do.
     pub unproven: Vec<String>,
+}
+
+/// What the folder of nights has of a bug. The paths are relative to that folder.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct Links {
+    /// The archives of its reproducer and of its last run, as far as they exist.
+    pub archives: Vec<PathBuf>,
+    /// A saved plan, and the flags with which `replay` runs it.
+    pub plan: Option<PathBuf>,
+    pub replay_flags: Vec<String>,
 }
 
 /// What a view needs to know of its nightly run.

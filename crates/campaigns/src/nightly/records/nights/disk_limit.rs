@@ -4,10 +4,10 @@
 //! journal names is touched. Its summaries stay, and so do the evidence of each bug that is not
 //! fixed, excused or not, and the files that a user has added or edited.
 
-use crate::{attempts::held::trees::bytes, nightly::records::{bugs::Bugs, folders, journal::NightJournal}};
+use crate::{attempts::held::trees::bytes, nightly::records::{bugs::Bugs, folders::{self, JOURNAL, REPLACED_JOURNAL, name_of}, journal::NightJournal}};
 use run_directory::{file_name, latest};
 use std::{collections::BTreeSet, fs::{self, Metadata}, os::unix::fs::MetadataExt, path::{Path, PathBuf}};
-use super::{JOURNAL, REPLACED_JOURNAL, directories, earlier::name_of};
+use super::directories;
 
 /// Nobody edits these files of a run, or any log or archive. So they go even if a copy of the folder
 /// has given them a new time.

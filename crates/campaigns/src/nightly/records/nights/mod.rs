@@ -1,22 +1,21 @@
 //! The folder of all nights: finds the night to continue, creates new ones, and lets only one run
 //! at a time.
 //! In: the folder. Out: the night's own folder and its journal. Layout: `DIR/<UTC timestamp>/` for
-//! each night, `DIR/latest` for the newest, `DIR/failing-plans/` ([`super::failing_plans`]),
+//! each night, `DIR/latest` for the newest, `DIR/failing-plans/` ([`crate::nightly::records::failing_plans`]),
 //! `DIR/lock`.
 
+mod catch_up;
+mod migrate;
+pub mod bug_store;
+pub mod past;
+pub mod stored;
 pub mod disk_limit;
 pub mod earlier;
 
 use crate::CampaignError;
-use earlier::{PastNight, RECENT_NIGHTS, name_of};
 use run_directory::{latest, plain_file};
 use std::{fs::{File, OpenOptions, TryLockError}, path::{Path, PathBuf}};
-use super::{bugs::BugStore, journal::{NightHeader, NightJournal}, summary::{self, Summary}};
-
-/// The name of a night's journal.
-pub const JOURNAL: &str = "journal.jsonl";
-/// Its name in a merge that a later one has replaced.
-pub const REPLACED_JOURNAL: &str = "journal-replaced.jsonl";
+use super::{folders::name_of, header::NightHeader, journal::NightJournal};
 
 /// The folder of all nights, held by this process alone.
 #[derive(Debug)]
@@ -53,38 +52,6 @@ pub fn directories(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     names.sort_unstable();
     let folder = folder.to_owned();
     names.into_iter().rev().map(move |name| folder.join(name)).filter(|path| !latest::is_copy(path))
-}
-
-/// What a folder has from before a nightly run.
-#[derive(Debug, Default)]
-pub struct Stored {
-    /// The recent nights, oldest first.
-    pub past: Vec<PastNight>,
-    pub store: BugStore,
-    /// A sentence about each file that had to be skipped.
-    pub notes: Vec<String>,
-}
-
-impl Stored {
-    /// Reads a folder, and changes no file.
-    pub fn read(folder: &Path) -> Result<Self, CampaignError> {
-        let (past, damaged) = PastNight::recent(folder, None);
-        let store = BugStore::read(folder, &past)?;
-        let notes = [damaged, foreign_in(folder), store.notes.clone()].concat();
-        Ok(Self { past, store, notes })
-    }
-}
-
-/// Returns a sentence about each directory that has no journal, and a summary that cannot be read.
-fn foreign_in(folder: &Path) -> Vec<String> {
-    let entries = directories(folder).take(RECENT_NIGHTS);
-    let is_foreign = |it: &PathBuf| {
-        !it.join(JOURNAL).exists() && it.join(summary::FILE).exists() && Summary::read(it).is_none()
-    };
-    let sentence = |it: PathBuf| format!("skipped {}, which is no nightly run", name_of(&it));
-    let mut all: Vec<_> = entries.filter(is_foreign).map(sentence).collect();
-    all.sort();
-    all
 }
 
 impl Nights {
@@ -190,7 +157,7 @@ fn name_of_now() -> String {
 #[cfg(test)]
 mod tests {
     use crate::{ledger::{RunOutcome, StepReason}, nightly::settings::{NightSettings, matrix::Tried}};
-    use super::{*, earlier::Earlier};
+    use super::{*, earlier::Earlier, past::PastNight};
 
     #[test]
     fn a_copy_of_the_lock_that_a_child_holds_does_not_keep_the_folder_locked() {

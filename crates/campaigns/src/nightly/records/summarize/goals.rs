@@ -2,7 +2,7 @@
 //!
 //! A shard answers only for its declared fixes, and leaves the other goals to the merge.
 
-use crate::{fuzz::{Fix, UPGRADE}, ledger::{Gap, Ledger, Objection, Record, Role, RunOutcome, Skip, Skipped, Step, StepReason, Tally, request_name}, nightly::{records::{journal::NightHeader, self_tests}, settings::{NightSettings, flag_text::{flag_names, label}, swept}}};
+use crate::{fuzz::{Fix, UPGRADE}, ledger::{Gap, Ledger, Objection, Record, Role, RunOutcome, Skip, Skipped, Step, StepReason, Tally, request_name}, nightly::{records::{header::NightHeader, trust}, settings::{NightSettings, flag_text::{flag_names, label}, swept}}};
 use findings::{Requested, Status, Topic};
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ pub fn ledger(
         Record { tested, gap: (!row.outcome.is_verdict()).then_some(gap), ..row.clone() }
     };
     let missing = all.iter().filter(|it| it.step.role == Role::Missing).map(Record::reason);
-    let missing = missing.chain(self_tests::last(all).and(self_tests::distrust(all)));
+    let missing = missing.chain(trust::last(all).and(trust::distrust(all)));
     let others = missing
         .map(|why| Record::missing(String::new(), StepReason::NotTested, why.into()))
         .chain(skipped.iter().cloned().map(Record::from));

@@ -109,7 +109,7 @@ fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{CommandEnd, ExitCodes, nightly::{records::{journal::NightHeader, results::Results, summary::{Summary, tests::row}}, settings::{NightSettings, matrix::Cell}}};
+    use crate::{CommandEnd, ExitCodes, nightly::{records::{header::NightHeader, nights::stored::Stored, results::Results, summarize, summary::{Summary, tests::row}}, settings::{NightSettings, matrix::Cell}}};
     use judge::RunVerdict;
     use plan::config::Config;
     use super::*;
@@ -135,12 +135,12 @@ mod tests {
         let mut matrix = Matrix::default();
         matrix.cells =
             vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
-        Summary::of(&Results {
+        summarize::summary(&Results {
             matrix,
             ..Results::new(
                 folder.path().into(),
                 journal,
-                crate::nightly::records::nights::Stored::default(),
+                Stored::default(),
                 ExitCodes::EXAMPLE,
             )
         })

@@ -1,37 +1,38 @@
-//! Writes `summary.json`: a night for machines, format version 1.
+//! [`Summary`]: the contents of `summary.json`, format version 1, from which every view is made.
 //!
 //! docs/formats.md has its fields. Its `test-history` is only for the next nightly run.
-//!
-//! In: the [`Results`]. Out: the file, and the data for the other outputs.
 
+mod migrate;
+pub mod history;
+pub mod times_shown;
+pub mod trend;
 pub mod found;
 
-use crate::{CampaignError, CommandEnd, ExitCodes, ledger::{Build, Doubt, Record, Role, RunOutcome, Scope, Skip, Skipped, StepReason, Tally}, nightly::{migrate, settings::NightSettings, steps::issues::{self, TimesShown}, triage::Triaged}, warnings::Warnings};
+use crate::{CampaignError, CommandEnd, ExitCodes, ledger::{Build, Doubt, Record, Role, RunOutcome, Skip, Skipped, Tally}, nightly::settings::NightSettings, warnings::Warnings};
 use found::Group;
 use histories::Shard;
+use history::TestHistory;
 use judge::{RunVerdict, coverage::Sometimes};
-use liveness::Spread;
 use plan::config::ServerSetting;
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
-use std::{borrow::Cow, collections::{BTreeMap, BTreeSet}, path::Path};
-use super::{bugs::{BugView, Card, State, Tonight}, nights::earlier::{Earlier, PastNight, RECENT_NIGHTS, TestHistory, name_of}, results::Results, self_tests, summarize::{goals, situations}};
+use std::{collections::{BTreeMap, BTreeSet}, path::Path};
+use super::{bugs::{BugView, State, Triaged}, migrate::take_secrets, trust};
 use text::words::counted;
+use times_shown::TimesShown;
+use trend::Trend;
 
 /// The file's name.
 pub const FILE: &str = "summary.json";
-const FORMAT: &str = "jepsen-tikv night summary";
-const VERSION: u32 = 1;
-/// The number of nights that are compared.
-const TREND_NIGHTS: usize = 14;
-
+pub const FORMAT: &str = "jepsen-tikv night summary";
+pub const VERSION: u32 = 1;
 /// A night.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Summary {
-    format: String,
-    version: u32,
-    tool_version: String,
+    pub format: String,
+    pub version: u32,
+    pub tool_version: String,
     /// The night's seed.
     pub seed: u64,
     /// The time of the beginning.
@@ -48,7 +49,7 @@ pub struct Summary {
     pub settings: NightSettings,
     /// The user's server settings of each target, unless none has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    server_settings: Vec<Vec<ServerSetting>>,
+    pub server_settings: Vec<Vec<ServerSetting>>,
     /// The part of the night that this is.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
@@ -68,7 +69,7 @@ pub struct Summary {
     pub triage: Vec<Triaged>,
     /// The known bugs that were declared fixed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    fixed: Vec<String>,
+    pub fixed: Vec<String>,
     /// The programs of all rows.
     #[serde(default)]
     pub builds: Vec<Build>,
@@ -97,7 +98,7 @@ pub struct Summary {
     /// The tests that have not ended, while the night has not.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<String>,
-    /// What the nights before this one have run. Earlier releases did not store it.
+    /// What the nights before this one have run.
     #[serde(default)]
     pub test_history: Option<TestHistory>,
     /// True if a target has rounds, even if none ran.
@@ -117,161 +118,13 @@ pub struct Impossible {
     pub reason: String,
 }
 
-/// A night in brief.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct Trend {
-    /// The time of the beginning.
-    pub began: String,
-    /// The outcome of the night.
-    pub outcome: RunOutcome,
-    /// The number of runs of the matrix.
-    pub runs: usize,
-    /// The median of the runs' throughput.
-    pub ok_per_second: Option<f64>,
-    /// The largest of the runs' gaps.
-    pub longest_gap_ms: Option<f64>,
-    /// The median of the times to check.
-    pub check_ms: Option<f64>,
-    /// The median of the runs' median times to failover, and the worst time.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failover_ms: Option<(u64, u64)>,
-    /// The same for the time to full recovery.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub recovery_ms: Option<(u64, u64)>,
-}
-
 impl Summary {
-    /// Summarizes a night as far as it went.
-    pub fn of(results: &Results) -> Self {
-        let Results { journal, matrix, codes, .. } = results;
-        let (header, is_over) = (&journal.header, journal.over.is_some());
-        let mut skipped: Vec<_> = results.skipped.iter().cloned().chain(matrix.skipped()).collect();
-        // A resumed run divides its time anew.
-        skipped.retain(|it| is_over || !matches!(it.reason, Skip::NoTime | Skip::NoShare));
-        let mut rows = [journal.rows_so_far(), situations::missed(journal, matrix)].concat();
-        let (ledger, required) = goals::ledger(header, &rows, &skipped);
-        let scope =
-            Scope { required, is_incomplete: !is_over, needs_new_tests: true, is_shard: false };
-        let tally = ledger.tally(&scope);
-        rows.extend(goals::untested_rows(&tally, &skipped).filter(|_| is_over));
-        let (outcome, end) = ending(&rows, &tally, *codes);
-        let crowding =
-            results.crowding.clone().filter(|_| is_over && outcome == RunOutcome::Unknown);
-        let possible = skipped.iter().filter(|it| !it.reason.is_impossible());
-        let impossible = skipped.iter().filter_map(|it| match &it.reason {
-            Skip::Impossible(why) => {
-                Some(Impossible { label: it.label.clone(), reason: why.clone() })
-            }
-            _ => None,
-        });
-        let mut summary = Self {
-            format: FORMAT.into(),
-            version: VERSION,
-            tool_version: header.tool_version.clone(),
-            seed: header.seed,
-            began: header.began.clone(),
-            over: journal.over.clone(),
-            outcome,
-            exit_code: codes.of(end),
-            trusted: self_tests::trusted(&journal.rows),
-            settings: header.settings.clone(),
-            server_settings: header.server_settings.clone(),
-            shard: header.shard,
-            rows,
-            findings: Vec::new(),
-            name: name_of(&results.folder),
-            bugs: Vec::new(),
-            triage: journal.triaged.iter().map(Triaged::without_plan).collect(),
-            fixed: header.fixed.clone(),
-            builds: journal.builds().listed(),
-            notes: results.notes.iter().cloned().chain(crowding).collect(),
-            not_run: possible.map(|it| it.label.clone()).collect(),
-            impossible: impossible.collect(),
-            skipped,
-            never_reached: situations::never_reached(&journal.rows),
-            missed_within_reach: situations::missed_within_reach(&journal.rows, matrix),
-            interrupted: journal.interrupted.iter().cloned().collect(),
-            trend: Vec::new(),
-            known_issues: Vec::new(),
-            pending: if is_over { Vec::new() } else { pending(results) },
-            test_history: Some(Earlier::of(&results.past).history),
-            has_rounds: !matrix.rounds.is_empty(),
-            tally,
-        };
-        summary.add_bugs(results);
-        summary.add_earlier_nights(&results.past);
-        summary
-    }
-
-    /// The records lack the failures of the runs that have not ended.
-    fn add_bugs(&mut self, Results { folder, journal, store, past, .. }: &Results) {
-        let mut bugs = Cow::Borrowed(&store.bugs);
-        if journal.open.values().any(|row| !row.findings.is_empty()) {
-            bugs.to_mut().count(journal.observations(&journal.rows_so_far(), &self.name));
-        }
-        self.findings = found::dated(&self.tally.bugs, &bugs, &self.name);
-        let left_out;
-        (self.bugs, left_out) = bugs.views(&self.tonight(past));
-        for bug in self.bugs.iter_mut().filter(|bug| bug.state == State::NotSeen) {
-            bug.find_files(folder.parent().unwrap_or(folder), &self.rows);
-        }
-        if left_out > 0 {
-            self.notes.push(format!(
-                "{left_out} more open bugs did not show; failing-plans/bugs has them"
-            ));
-        }
-    }
-
-    /// Returns what the views of its bugs need to know of it.
-    pub fn tonight<'a>(&'a self, past: &'a [PastNight]) -> Tonight<'a> {
-        let recent = past.iter().rev().take(RECENT_NIGHTS).map(|night| &*night.name).collect();
-        let Self { name, settings, rows, triage, .. } = self;
-        Tonight { name, recent, settings, rows, triage }
-    }
-
-    fn add_earlier_nights(&mut self, past: &[PastNight]) {
-        let earlier = past.iter().filter(|night| night.began < self.began);
-        let earlier = earlier.map(|night| (&*night.began, night.outcome, &night.rows[..]));
-        let nights: Vec<_> =
-            earlier.chain([(&*self.began, self.outcome, &self.rows[..])]).collect();
-        let rows: Vec<_> = nights.iter().map(|(began, _, rows)| (*began, *rows)).collect();
-        self.known_issues = issues::counted(&self.settings, &rows);
-        let recent = &nights[nights.len().saturating_sub(TREND_NIGHTS)..];
-        self.trend =
-            recent.iter().map(|(began, outcome, rows)| Trend::of(began, *outcome, rows)).collect();
-    }
-
-    /// Returns it as later nights see it.
-    pub fn into_past(self, folder: &Path) -> PastNight {
-        let Self { began, seed, shard, outcome, settings, mut rows, bugs, .. } = self;
-        // They are most of a row's memory, and only their own night reports them.
-        for row in &mut rows {
-            row.requests = Vec::new();
-        }
-        let (name, is_over, history) = (name_of(folder), self.over.is_some(), self.test_history);
-        PastNight {
-            name,
-            began,
-            seed,
-            shard,
-            is_over,
-            outcome,
-            settings,
-            server_settings: self.server_settings,
-            rows,
-            bugs,
-            triaged: self.triage.into_iter().map(|result| result.key).collect(),
-            history,
-        }
-    }
-
     /// Reads the summary of a night, if it has one of this version.
     pub fn read(night: &Path) -> Option<Self> {
         // A slice is parsed several times as fast as a reader.
         let text = plain_file::read(&night.join(FILE), VERDICT_BYTES_MAX).ok()?;
         let mut it: Self = serde_json::from_slice(&text).ok()?;
-        migrate::take_secrets(&mut it.settings).hide_in_record(&mut it);
+        take_secrets(&mut it.settings).hide_in_record(&mut it);
         migrate::complete_summary(&mut it);
         (it.format == FORMAT && it.version == VERSION).then_some(it)
     }
@@ -353,13 +206,6 @@ impl Summary {
         self.settings.targets.iter().all(|it| it.starts_with("embedded"))
     }
 
-    /// Returns the bugs that are open, or that this night has proved fixed.
-    pub fn cards<'a>(&'a self, night: &'a Path) -> impl Iterator<Item = Card<'a>> {
-        let has_card =
-            |bug: &&BugView| !bug.found.known && (bug.is_open() || bug.is_news_of(&self.name));
-        self.bugs.iter().filter(has_card).map(|bug| Card::of(bug, self, night))
-    }
-
     /// Returns the distinct warnings, each with an archive in the folder `night`.
     pub fn warnings(&self, night: &Path) -> Warnings {
         let (mut all, mut rows) = (Warnings::default(), Vec::from_iter(&self.rows));
@@ -412,7 +258,7 @@ impl Summary {
     pub fn undecided(&self) -> impl Iterator<Item = &Record> {
         self.rows
             .iter()
-            .filter(|it| !it.outcome.is_verdict() && !self_tests::was_retried(it, &self.rows))
+            .filter(|it| !it.outcome.is_verdict() && !trust::was_retried(it, &self.rows))
     }
 
     /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
@@ -436,48 +282,11 @@ impl Summary {
     }
 }
 
-impl Trend {
-    pub fn of(began: &str, outcome: RunOutcome, all: &[Record]) -> Self {
-        let rows = all.iter().filter(|row| row.kind == StepReason::Matrix);
-        let measured: Vec<_> = rows.clone().filter_map(|row| row.measured).collect();
-        let of_all_runs = || all.iter().filter_map(|row| row.measured);
-        let median = |mut values: Vec<f64>| {
-            values.sort_by(f64::total_cmp);
-            values.get(values.len() / 2).copied()
-        };
-        let over_runs = |all: Vec<Spread>| {
-            Some((
-                Spread::of(all.iter().map(|it| it.median_ms))?.median_ms,
-                all.iter().map(|it| it.worst_ms).max()?,
-            ))
-        };
-        // Some episodes record no operations.
-        let with_operations = measured.iter().filter(|it| it.operations > 0);
-        Self {
-            failover_ms: over_runs(of_all_runs().filter_map(|it| it.failover).collect()),
-            recovery_ms: over_runs(of_all_runs().filter_map(|it| it.recovery).collect()),
-            began: began.into(),
-            outcome,
-            runs: rows.count(),
-            ok_per_second: median(with_operations.map(|it| it.ok_per_second).collect()),
-            longest_gap_ms: measured.iter().map(|it| it.longest_gap_ms).max_by(f64::total_cmp),
-            check_ms: median(measured.iter().map(|it| it.check_ms).collect()),
-        }
-    }
-}
-
-/// Returns the labels of the tests without a row. Random plans only fill the time.
-fn pending(Results { journal, matrix, .. }: &Results) -> Vec<String> {
-    let ended: BTreeSet<&String> = journal.rows.iter().map(|row| &row.label).collect();
-    let labels = matrix.cells.iter().map(|cell| &cell.label).filter(|label| !ended.contains(label));
-    labels.filter(|label| matrix.step_of(label).role != Role::Random).cloned().collect()
-}
-
 /// Returns the night's outcome and its end. An error of the settings, the target or the tester has
 /// an exit code of its own, which comes before the verdict.
-fn ending(rows: &[Record], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
+pub fn ending(rows: &[Record], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let runs = rows.iter().filter(|it| it.step.role != Role::SelfTest);
-    let errors = runs.chain(self_tests::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);
+    let errors = runs.chain(trust::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);
     let end_of = |row: &Record| {
         let mut of_others = [CommandEnd::Refused, CommandEnd::TargetFailed].into_iter();
         of_others.find(|end| codes.means(row.exit_code, *end)).unwrap_or(CommandEnd::TesterFailed)

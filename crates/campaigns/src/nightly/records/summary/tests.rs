@@ -1,4 +1,5 @@
-use crate::{ledger::{Found, Measurements}, nightly::{records::{bugs::{self, Reproduced}, journal::{NightHeader, NightJournal}, nights::Stored, self_tests::trusted}, triage::Reproducer}};
+use crate::{ledger::{Found, Measurements}, nightly::records::{bugs::{self, Reproduced, ReproducerReport}, header::NightHeader, journal::NightJournal, nights::{earlier::Earlier, past::{PastNight, RECENT_NIGHTS}, stored::Stored}, results::Results, summarize, trust::trusted}};
+use liveness::Spread;
 use std::path::PathBuf;
 use super::*;
 use tempfile::TempDir;
@@ -66,7 +67,7 @@ pub fn with_text(text: &str) -> Summary {
     let mut summary = summary(vec![bad]);
     summary.findings[0].last_seen = Some(text.into());
     let reproducer =
-        Reproducer { archive: "a.zip".into(), plan: text.into(), ..Reproducer::default() };
+        ReproducerReport { archive: "a.zip".into(), plan: text.into(), ..ReproducerReport::default() };
     let (identity, title, error) = (text.into(), text.into(), Some(text.into()));
     let triaged = Triaged { identity, title, error, ..Triaged::default() };
     let result = Triaged { reproducer: Some(reproducer), ..triaged };
@@ -103,7 +104,7 @@ pub fn summary(rows: Vec<Record>) -> Summary {
 pub fn summary_of(header: NightHeader, rows: Vec<Record>) -> Summary {
     let (_folder, mut results) = results_with(header, rows);
     results.journal.is_over().expect("noted");
-    Summary::of(&Results { skipped: vec![skipped("later", Skip::NoTime)], ..results })
+    summarize::summary(&Results { skipped: vec![skipped("later", Skip::NoTime)], ..results })
 }
 
 /// A night of these rows that is not over, and the folder of its journal.
@@ -126,7 +127,7 @@ fn results_with(header: NightHeader, rows: Vec<Record>) -> (TempDir, Results) {
 fn an_interrupted_nightly_run_can_fail_but_not_pass() {
     use RunOutcome::{Invalid, Known, Unknown, Valid};
     for (outcome, expected) in [(Valid, Unknown), (Known, Unknown), (Invalid, Invalid)] {
-        let summary = Summary::of(&results_of(vec![row("a", StepReason::Matrix, outcome, None)]).1);
+        let summary = summarize::summary(&results_of(vec![row("a", StepReason::Matrix, outcome, None)]).1);
         assert_eq!((summary.outcome, summary.exit_code == 0), (expected, false));
     }
 }
@@ -196,7 +197,7 @@ fn nights_are_compared_and_other_versions_left_out() {
     let path = nights.path().join("journal.jsonl");
     let journal =
         NightJournal::create(&path, NightHeader::now(1, NightSettings::default())).expect("begun");
-    let trend = Summary::of(&Results {
+    let trend = summarize::summary(&Results {
         past: PastNight::recent(nights.path(), None).0,
         ..results(journal)
     })
@@ -209,12 +210,12 @@ fn nights_are_compared_and_other_versions_left_out() {
 #[test]
 fn a_bug_is_dated_and_its_test_is_remembered_beyond_the_recent_nights() {
     let mut folder = bugs::tests::Folder::new();
-    let first = Summary::of(&folder.night(vec![bugs::tests::failed("a")]));
+    let first = summarize::summary(&folder.night(vec![bugs::tests::failed("a")]));
     assert_eq!(first.findings[0].last_seen, None);
     for _ in 0..=RECENT_NIGHTS {
         folder.night(Vec::new());
     }
     let last = folder.night(vec![bugs::tests::failed("a")]);
     assert_eq!((last.past.len(), Earlier::of(&last.past).last_run("a")), (RECENT_NIGHTS, Some(1)));
-    assert_eq!(Summary::of(&last).findings[0].last_seen, Some(first.began));
+    assert_eq!(summarize::summary(&last).findings[0].last_seen, Some(first.began));
 }

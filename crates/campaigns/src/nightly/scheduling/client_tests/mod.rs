@@ -6,22 +6,23 @@
 #[cfg(test)]
 mod tests;
 
-use crate::{CampaignError, agenda::Test, attempts::held::folder::ClustersFolder, ledger::Role, nightly::{records::{folders, nights::earlier::PastNight, results::Results}, settings::matrix::Matrix}};
-use histories::Shard;
+use crate::{CampaignError, agenda::Test, attempts::held::folder::ClustersFolder, ledger::Role, nightly::{records::{folders, nights::past::PastNight, results::Results}, settings::matrix::Matrix}};
 use plan::{Plan, config::TransactionMode};
 use run::{client_support::{self, HandshakeError, Response}, interrupt::{Interrupt, Urgency}};
 use run_directory::RunDirectory;
 use std::{collections::BTreeMap, path::Path, time::Duration};
 
 /// Asks the program on each target, and removes the tests that it does not support.
-pub fn fit(matrix: &mut Matrix, shard: Shard, results: &Results, interrupt: &Interrupt) {
+pub fn fit(results: &mut Results, interrupt: &Interrupt) {
+    let Results { matrix, journal, folder, past, .. } = results;
+    let shard = journal.header.shard;
     for tests in by_target(matrix).into_values() {
         if !tests.iter().any(|test| matrix.is_in(shard, &test.cell.label)) {
             continue;
         }
         text::note("asking the client program what it supports");
-        match ask(&candidates(&tests), &results.folder, interrupt) {
-            Ok(responses) => keep_supported(matrix, &tests, responses, &results.past),
+        match ask(&candidates(&tests), folder, interrupt) {
+            Ok(responses) => keep_supported(matrix, &tests, responses, past),
             Err(_) if interrupt.urgency() != Urgency::None => break,
             Err(error) => {
                 text::note(format_args!("warning: the client gets all its tests, since {error}"));

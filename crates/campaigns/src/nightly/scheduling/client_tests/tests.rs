@@ -1,7 +1,7 @@
 //! Which tests a client program gets, and when they run.
 
 use HandshakeError::{Failed, Rejected, Unsupported};
-use crate::{ledger::{Record, RunOutcome}, nightly::{records::journal::NightHeader, scheduling::{agenda_tests::agenda, dry_run::Forecast}, settings::{NightSettings, Span, swept}}};
+use crate::{ledger::{Record, RunOutcome}, nightly::{records::header::NightHeader, scheduling::{agenda_tests::agenda, forecast::Forecast}, settings::{NightSettings, Span, swept}}};
 use nemesis::Verb;
 use plan::config::Config;
 use super::*;

@@ -1,6 +1,6 @@
 //! The bugs of the page, each with its state, its files and its command.
 
-use crate::nightly::{records::{bugs::{BugView, Card, State}, summary::Summary}, views::markdown};
+use crate::nightly::{records::{bugs::{BugView, State}, summary::Summary}, views::{card::Card, markdown}};
 use maud::{Html, html};
 use std::path::Path;
 use super::Places;

@@ -1,6 +1,6 @@
 //! The grid of tests by nights, and the tests that have waited longest.
 
-use crate::{ledger::{Record, Role, RunOutcome}, nightly::records::{nights::earlier::PastNight, summary::Summary}};
+use crate::{ledger::{Record, Role, RunOutcome}, nightly::records::{nights::past::PastNight, summary::Summary}};
 use maud::{Html, html};
 use report::pages::parts::{self, TableColumn};
 use std::{cmp::Reverse, collections::BTreeMap};

@@ -10,7 +10,7 @@ mod places;
 mod tests;
 mod trends;
 
-use crate::{CampaignError, ledger::RunOutcome, nightly::{migrate, records::{bugs::Bugs, nights::{JOURNAL, earlier::{PastNight, RECENT_NIGHTS, name_of}, newest_first}, self_tests, summary::{self, Summary}}}};
+use crate::{CampaignError, ledger::RunOutcome, nightly::{migrate, records::{folders::{JOURNAL, name_of}, nights::{newest_first, past::{PastNight, RECENT_NIGHTS}}, summary::{self, Summary}, trust}}};
 use maud::{Html, html};
 use places::Places;
 use report::pages::{Page, THEME_ONLY, parts};
@@ -23,7 +23,7 @@ pub const FILE: &str = "index.html";
 
 /// Returns the page of the night in `folder`. `past` has the nights before it.
 pub fn html(summary: &Summary, past: &[PastNight], folder: &Path, reader: Reader<'_>) -> String {
-    let own = summary.clone().into_past(folder);
+    let own = PastNight::of_summary(summary.clone(), folder);
     let earlier = past.iter().filter(|night| night.began < own.began);
     let nights: Vec<&PastNight> = earlier.chain([&own]).collect();
     let nights = &nights[nights.len().saturating_sub(RECENT_NIGHTS)..];
@@ -62,7 +62,7 @@ fn verdict(summary: &Summary) -> Html {
                 @for build in &summary.builds { li { (build) } }
                 @if summary.is_embedded() { li { "The target is " (summary.embedded_cluster()) "." } }
                 @for row in undecided.take(5) { li { (summary.settings.short_label(row)) ": " (row.reason()) } }
-                @if let Some(sentence) = self_tests::distrust(&summary.rows) { li { (sentence) } }
+                @if let Some(sentence) = trust::distrust(&summary.rows) { li { (sentence) } }
                 @for note in &summary.notes { li { (note) } }
             }
         }
@@ -112,13 +112,7 @@ fn redrawn(night: &Path, reader: Reader<'_>) -> Result<String, CampaignError> {
     })?;
     let nights = folder.parent().unwrap_or(&folder);
     let (past, damaged) = PastNight::recent(nights, Some(&name_of(&folder)));
-    if summary.name.is_empty() {
-        let mut bugs = Bugs::default();
-        let all = [&past[..], &[summary.clone().into_past(&folder)]].concat();
-        migrate::restore_bugs(&mut bugs, nights, &all);
-        summary.name = name_of(&folder);
-        summary.bugs = bugs.views(&summary.tonight(&past)).0;
-    }
+    migrate::list_bugs(&mut summary, &folder, &past);
     let new: Vec<_> = damaged.into_iter().filter(|it| !summary.notes.contains(it)).collect();
     summary.notes.extend(new);
     Ok(html(&summary, &past, &folder, reader))
@@ -127,7 +121,7 @@ fn redrawn(night: &Path, reader: Reader<'_>) -> Result<String, CampaignError> {
 /// Writes that page, unless it would lose the earlier nights, and returns its path.
 pub fn write_page(night: &Path) -> Result<PathBuf, CampaignError> {
     // The stored page has them too, and the night's files stay as they are.
-    if crate::nightly::has_old_secrets(night) {
+    if migrate::has_old_secrets(night) {
         let file = Path::new(".").join(format!("{}.html", name_of(night)));
         run_directory::OutputKind::Report.write(&file, page_of(night)?.as_bytes(), &[])?;
         return Ok(file);

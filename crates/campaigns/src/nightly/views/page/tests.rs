@@ -1,4 +1,4 @@
-use crate::{ledger::Record, nightly::records::{bugs::tests::{Folder, failed}, summary::tests::{results_of, with_text}}};
+use crate::{ledger::Record, nightly::records::{bugs::tests::{Folder, failed}, summarize, summary::tests::{results_of, with_text}}};
 use std::fs;
 use super::*;
 
@@ -7,7 +7,7 @@ fn text_from_servers_and_settings_stays_text() {
     let hostile = "\"'></td></script><img src=x onerror=alert(1)>";
     let mut summary = with_text(hostile);
     summary.settings.targets = vec![hostile.into()];
-    let own = PastNight { began: String::new(), ..summary.clone().into_past(Path::new(hostile)) };
+    let own = PastNight { began: String::new(), ..PastNight::of_summary(summary.clone(), Path::new(hostile)) };
     let page = html(&summary, &[own], Path::new("none"), Reader::OfFolder);
     assert!(page.contains("&lt;img src=x") && !page.contains("<img"), "{page}");
     assert!(!page.contains("<a "), "no path of it becomes a link");
@@ -23,7 +23,7 @@ fn only_a_file_that_the_reader_has_gets_a_link_or_a_command() {
         fs::create_dir_all(night.folder.join("failing")).expect("made");
         fs::write(night.folder.join("failing").join(file), "").expect("written");
     }
-    let page = |reader| html(&Summary::of(&own), &own.past, &own.folder, reader);
+    let page = |reader| html(&summarize::summary(&own), &own.past, &own.folder, reader);
     let links = |page: &str| -> Vec<String> {
         let all = page.split("<a href=\"").skip(1).filter_map(|it| it.split('"').next());
         all.filter(|link| !link.ends_with(FILE)).map(Into::into).collect()
@@ -38,7 +38,7 @@ fn only_a_file_that_the_reader_has_gets_a_link_or_a_command() {
 
 #[test]
 fn an_interrupted_night_names_the_tests_without_a_verdict() {
-    let mut summary = Summary::of(&results_of(Vec::new()).1);
+    let mut summary = summarize::summary(&results_of(Vec::new()).1);
     summary.pending = vec!["a".into(), "b".into()];
     let page = html(&summary, &[], Path::new("none"), Reader::OfArtifact);
     assert!(
@@ -49,7 +49,7 @@ fn an_interrupted_night_names_the_tests_without_a_verdict() {
 
 #[test]
 fn a_known_bug_is_first_seen_and_not_new() {
-    let mut summary = Summary::of(&Folder::new().night(vec![failed("a")]));
+    let mut summary = summarize::summary(&Folder::new().night(vec![failed("a")]));
     let page = |summary: &Summary| html(summary, &[], Path::new("none"), Reader::OfArtifact);
     assert!(page(&summary).contains(">new</span> <b>"));
     summary.bugs[0].found.known = true;

@@ -1,6 +1,6 @@
 //! The times to failover and to recovery, night by night.
 
-use crate::nightly::records::{nights::earlier::PastNight, summary::Trend};
+use crate::nightly::records::{nights::past::PastNight, summary::trend::Trend};
 use maud::{Html, html};
 
 const WIDTH: f64 = 560.0;

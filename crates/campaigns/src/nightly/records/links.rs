@@ -1,21 +1,9 @@
 //! Leads from a bug that tonight has not shown to its files: the archives of earlier nights, and its
 //! saved plan, which is all that a CI cache has.
 
-use crate::{ledger::Record, nightly::records::{failing_plans::{FailingPlan, FailingPlans}, folders, rows::replay}};
-use serde::{Deserialize, Serialize};
+use crate::ledger::Record;
 use std::path::{Path, PathBuf};
-use super::BugView;
-
-/// What the folder of nights has of a bug. The paths are relative to that folder.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case", default)]
-pub struct Links {
-    /// The archives of its reproducer and of its last run, as far as they exist.
-    archives: Vec<PathBuf>,
-    /// A saved plan, and the flags with which `replay` runs it.
-    plan: Option<PathBuf>,
-    replay_flags: Vec<String>,
-}
+use super::{bugs::{BugView, Links}, failing_plans::{FailingPlan, FailingPlans}, folders, rows::replay};
 
 impl BugView {
     /// Looks for its files in the folder of nights. `rows` are tonight's runs.

@@ -3,15 +3,14 @@
 //! A night's summary names the bugs that it has changed. The record of such a bug that has not
 //! counted that night counts its journal now. No other record changes.
 
-use crate::nightly::records::{journal::NightJournal, nights::{JOURNAL, earlier::{Earlier, PastNight}}};
+use crate::nightly::records::{bugs::{Bug, BugView, Bugs, Observation, Shown}, folders::JOURNAL, journal::NightJournal};
 use std::{collections::BTreeSet, path::Path, sync::Arc};
-use super::{Bug, BugView, Bugs, Observation, Shown};
+use super::{earlier::Earlier, migrate, past::PastNight};
 
 /// Returns the keys of the records that were behind.
 pub fn all(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) -> BTreeSet<String> {
     let mut changed = BTreeSet::new();
-    // Releases without a history of tests had no records.
-    for (place, night) in past.iter().enumerate().filter(|(_, night)| night.history.is_some()) {
+    for (place, night) in past.iter().enumerate().filter(|(_, night)| migrate::had_records(night)) {
         let is_news =
             |view: &&BugView| view.is_news_of(&night.name) || night.triaged.contains(&view.key);
         let views = night.bugs.iter().filter(is_news);

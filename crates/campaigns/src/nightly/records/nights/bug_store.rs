@@ -4,11 +4,11 @@
 //! Format version 1: an object with `format` ("jepsen-tikv bug"), `version` and `bug` ([`Bug`]).
 //! The files may be somebody else's, so they choose no program and no path.
 
-use crate::{CampaignError, journal::Kind, nightly::{migrate, records::{failing_plans::FailingPlans, folders, nights::earlier::{Earlier, PastNight}}}};
+use crate::{CampaignError, journal::Kind, nightly::records::{bugs::{Bug, Bugs, KnownBuilds, Observation}, failing_plans::FailingPlans, folders, migrate}};
 use run_directory::{file_name, plain_file::{self, VERDICT_BYTES_MAX}, write_whole};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fs, path::{Path, PathBuf}, sync::Arc};
-use super::{Bug, Bugs, KnownBuilds, Observation, catch_up};
+use super::{catch_up, earlier::Earlier, past::PastNight};
 
 const FORMAT: &str = "jepsen-tikv bug";
 const VERSION: u32 = 1;
@@ -36,8 +36,7 @@ struct File {
 }
 
 impl BugStore {
-    /// Reads the records, and restores from the last nights those that are missing or behind. It
-    /// writes nothing.
+    /// Reads the records as their files have them. It writes nothing.
     pub fn read(nights: &Path, past: &[PastNight]) -> Result<Self, CampaignError> {
         let failing = FailingPlans::of(nights);
         let known = Arc::new(Earlier::of(past).history.builds);
@@ -45,7 +44,8 @@ impl BugStore {
         let folder = folders::inside(failing.path(), FOLDER);
         for entry in folder.into_iter().flat_map(fs::read_dir).flatten().flatten() {
             let path = entry.path();
-            if let Some(bug) = read_record(&path)? {
+            if let Some(mut bug) = read_record(&path)? {
+                migrate::complete_bug(&mut bug);
                 store.stored.0.insert(bug.key.clone(), bug);
             } else if path.extension().is_some_and(|extension| extension == "json") {
                 let name = entry.file_name();
@@ -54,24 +54,28 @@ impl BugStore {
         }
         store.notes.sort();
         // A user gives up on a bug by deleting its saved plans.
-        let saved: BTreeSet<String> = failing.all().into_iter().map(|plan| plan.name).collect();
+        let saved = failing.names();
         for bug in store.stored.0.values_mut() {
             bug.plans.retain(|name| saved.contains(name));
         }
         store.bugs = store.stored.clone();
-        migrate::add_earlier_builds(&mut store.bugs, past);
-        store.catch_up(nights, past, &saved);
-        migrate::restore_bugs(&mut store.bugs, nights, past);
-        for (key, bug) in &mut store.bugs.0 {
-            if bug.plan().is_some() && !bug.plans.is_empty() && !store.stored.0.contains_key(key) {
-                let plans = std::mem::replace(&mut bug.plans, BTreeSet::from([key.clone()]));
-                store.stored.0.insert(key.clone(), Bug { plans, ..Bug::default() });
-            }
-        }
         Ok(store)
     }
 
-    fn catch_up(&mut self, nights: &Path, past: &[PastNight], saved: &BTreeSet<String>) {
+    /// Prepares the records that have no file for [`Self::save`], which then replaces their saved
+    /// plans by their reproducers.
+    pub fn adopt_restored(&mut self) {
+        for (key, bug) in &mut self.bugs.0 {
+            if bug.plan().is_some() && !bug.plans.is_empty() && !self.stored.0.contains_key(key) {
+                let plans = std::mem::replace(&mut bug.plans, BTreeSet::from([key.clone()]));
+                self.stored.0.insert(key.clone(), Bug { plans, ..Bug::default() });
+            }
+        }
+    }
+
+    /// Lets the records that an older cache has overwritten count the nights that they lack.
+    pub fn catch_up(&mut self, nights: &Path, past: &[PastNight]) {
+        let saved = FailingPlans::of(nights).names();
         let behind = catch_up::all(&mut self.bugs, nights, past);
         for (key, bug) in self.bugs.0.iter_mut().filter(|(key, _)| behind.contains(*key)) {
             // Only a new reproducer can be saved again from a journal.

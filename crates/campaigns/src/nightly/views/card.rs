@@ -1,10 +1,10 @@
 //! [`Card`]: the few lines about one bug that the terminal, `summary.md`, the annotations, its issue
 //! and the page all show. What an earlier night has found is marked with its date.
 
-use crate::{ledger::Record, nightly::{records::summary::Summary, triage::{Line, Triaged}}};
+use crate::{ledger::Record, nightly::records::{bugs::{BugView, State}, summary::Summary}};
 use findings::Kind;
 use std::path::Path;
-use super::{BugView, Moment, State};
+use super::triage_lines::{self, Line};
 use text::words::counted;
 
 /// The number of runs that are named.
@@ -76,7 +76,7 @@ impl<'a> Card<'a> {
 
     fn add_diagnosis(&mut self) {
         let BugView { found, diagnosis, .. } = self.bug;
-        // The runs of earlier releases left no evidence to compare.
+        // Without a lead or grounds, there is no evidence to compare.
         if found.known || found.lead.is_none() && diagnosis.grounds.is_empty() {
             return;
         }
@@ -120,7 +120,7 @@ impl<'a> Card<'a> {
         let BugView { key, triage, rate, fixed, unproven, .. } = self.bug;
         let is_reproduced = triage.as_ref().is_some_and(|triage| triage.night == summary.name);
         if let Some(triage) = triage.as_ref().filter(|_| is_reproduced) {
-            self.lines.extend(triage.result.lines());
+            self.lines.extend(triage_lines::of(&triage.result));
         } else if let Some(triage) = triage {
             let plan = triage.result.reproducer.as_ref().map(|report| report.plan.clone());
             self.add("plan", plan.unwrap_or_default());
@@ -141,18 +141,18 @@ impl<'a> Card<'a> {
         }
         if !is_reproduced && (unproven.is_empty() || triage.is_none()) {
             let tonight = summary.triage.iter().rfind(|result| result.key == *key);
-            self.lines.extend(tonight.into_iter().flat_map(Triaged::lines));
+            self.lines.extend(tonight.into_iter().flat_map(triage_lines::of));
         }
-    }
-}
-
-impl Moment {
-    pub fn words(&self) -> String {
-        let on = if self.build.is_empty() { "" } else { ", with " };
-        format!("{}{on}{}", self.began, self.build)
     }
 }
 
 fn shortened(sentence: &str) -> String {
     text::words::shortened(sentence, SENTENCE_MAX)
+}
+
+/// Returns the cards of the bugs that are open, or that this night has proved fixed.
+pub fn cards<'a>(summary: &'a Summary, night: &'a Path) -> impl Iterator<Item = Card<'a>> {
+    let has_card =
+        |bug: &&BugView| !bug.found.known && (bug.is_open() || bug.is_news_of(&summary.name));
+    summary.bugs.iter().filter(has_card).map(|bug| Card::of(bug, summary, night))
 }

@@ -1,10 +1,10 @@
 //! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
 
-use crate::{ledger::{Build, Found, Program}, nightly::records::{bugs::TestedBuild, rows::replay}, statistics::{Comparison, Runs}};
+use crate::{ledger::{Build, Found, Program}, nightly::records::rows::replay, statistics::{Comparison, FAILURES, Runs}};
 use explain::bug::Shrunk;
 use serde::{Deserialize, Serialize};
 use std::{collections::{BTreeMap, BTreeSet}, path::Path};
-use super::{Search, StoredPlan};
+use super::{Search, StoredPlan, TestedBuild};
 use text::words::counted;
 
 /// The triage of one bug in one nightly run.
@@ -33,7 +33,7 @@ pub struct Triaged {
     /// That build in words, and in short.
     pub build: String,
     pub tested: TestedBuild,
-    pub reproducer: Option<Reproducer>,
+    pub reproducer: Option<ReproducerReport>,
     /// The identities of the failures that the reproducer's run showed together.
     pub symptoms: BTreeSet<String>,
     /// The titles of those that are other names of the bug.
@@ -77,7 +77,7 @@ pub struct Triaged {
 /// A plan that has failed on a fresh cluster of tonight's build.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-pub struct Reproducer {
+pub struct ReproducerReport {
     /// The archive of a failed run of it, relative to the night's directory.
     pub archive: String,
     /// Its size in words.
@@ -115,13 +115,6 @@ pub struct OnBaseline {
     pub defects: String,
 }
 
-/// A line about a bug's triage.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Line {
-    pub label: &'static str,
-    pub text: String,
-}
-
 impl Triaged {
     /// Returns the command of its reproducer, where `night` is the folder of the nightly run.
     pub fn command(&self, night: &Path) -> Option<String> {
@@ -144,62 +137,20 @@ impl Triaged {
         Some(replay(&night.join(self.episode.as_ref()?), &self.replay_flags))
     }
 
+    /// Returns true if it has found a new plan, and measured its rate.
+    pub(super) fn has_reliable_plan(&self) -> bool {
+        let runs = self.reproducer.as_ref().map_or_default(|report| report.runs);
+        self.plan.is_some() && runs.failed >= FAILURES
+    }
+
     /// Returns it as summaries have it.
     pub(crate) fn without_plan(&self) -> Self {
         Self { plan: None, ..self.clone() }
     }
 
-    /// Returns its results in words, and what is left to do.
-    pub(crate) fn lines(&self) -> Vec<Line> {
-        let mut lines = Vec::new();
-        let mut add = |label, text| lines.push(Line { label, text });
-        if let Some(it) = &self.reproducer {
-            let has_title = it.found.as_ref().is_some_and(|found| found.title == self.title);
-            let is_renamed = !has_title && !it.shows.is_empty() && !it.shows.contains(&self.title);
-            let name = if is_renamed {
-                format!(", the last time with {}", it.shows)
-            } else {
-                String::new()
-            };
-            add("plan", it.plan.clone());
-            add("rate", it.rate() + &name);
-        } else if let Some(runs) = self.passed {
-            let proof = if self.fixed { ", so it is fixed" } else { "" };
-            let all = counted(runs.all(), "run");
-            add("repeated", format!("its reproducer passed {} of {all}{proof}", runs.valid));
-        } else if self.recurred {
-            add(
-                "rate",
-                format!("recurred in {}, but not yet on a fresh cluster", tries(self.tries)),
-            );
-        } else if self.tries > 0 {
-            add("rate", format!("did not recur in {}", tries(self.tries)));
-        }
-        if let Some(baseline) = &self.baseline {
-            add("baseline", baseline.sentence());
-        }
-        if let Some(why) = self.begun_anew.as_ref().filter(|_| !self.is_another_bug) {
-            add("triage", format!("begun anew: {why}"));
-        }
-        match &self.error {
-            Some(error) => add("triage", format!("stopped: {error}")),
-            None if self.finished => {}
-            None if self.lacks_time => {
-                add(
-                    "triage",
-                    "no step of its search fitted; it needs a longer --time-limit".into(),
-                );
-            }
-            None if self.tries == 0 => {
-                add("triage", "no time was left; the next nightly run begins it".into());
-            }
-            None => add("triage", "the next nightly run continues it".into()),
-        }
-        lines
-    }
 }
 
-impl Reproducer {
+impl ReproducerReport {
     pub fn rate(&self) -> String {
         let (failed, runs) = (self.runs.failed, counted(self.runs.all(), "run"));
         format!("fails in {failed} of {runs} on fresh clusters, after about {:.0} s", self.seconds)
@@ -228,34 +179,16 @@ impl OnBaseline {
     }
 }
 
-fn tries(number: u32) -> String {
-    format!("{number} {}", if number == 1 { "try" } else { "tries" })
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
-
-    fn text(it: &Triaged) -> String {
-        let lines = it.lines().into_iter().map(|it| format!("{}: {}", it.label, it.text));
-        lines.collect::<Vec<_>>().join("\n")
-    }
-
-    #[test]
-    fn a_failure_that_does_not_recur_has_its_tries_and_no_command() {
-        let mut it = Triaged::default();
-        assert_eq!(text(&it), "triage: no time was left; the next nightly run begins it");
-        (it.tries, it.finished) = (12, true);
-        assert_eq!(text(&it), "rate: did not recur in 12 tries");
-        assert_eq!(it.command(Path::new("night")), None);
-    }
+    use crate::nightly::triage::result::*;
 
     #[test]
     fn a_reproducer_that_can_pass_is_run_often_enough() {
         let command = |valid| {
             let runs = Runs { valid, failed: 3, unknown: 0 };
             let reproducer =
-                Some(Reproducer { archive: "a.zip".into(), runs, ..Default::default() });
+                Some(ReproducerReport { archive: "a.zip".into(), runs, ..Default::default() });
             Triaged { reproducer, ..Triaged::default() }.command(Path::new("night"))
         };
         assert_eq!(command(0).as_deref(), Some("jepsen-tikv replay night/a.zip"));

@@ -1,6 +1,6 @@
-//! `nightly --dry-run`: the steps that a nightly run would take if all of them passed.
+//! [`Forecast`]: the steps that a nightly run would take if all of them passed.
 
-use crate::{CampaignError, agenda::{Agenda, Share, Test}, ledger::{Record, Role, RunOutcome, Skip, Skipped}, nightly::{records::{journal::NightHeader, rows::clock_ms, self_tests::SelfTest, summarize::goals}, settings::{NightSettings, matrix::Matrix}, views::markdown}};
+use crate::{CampaignError, agenda::{Agenda, Share, Test}, ledger::{Record, Role, RunOutcome, Skip, Skipped}, nightly::{records::{header::NightHeader, rows::clock_ms, summarize::goals}, settings::{NightSettings, matrix::Matrix}, steps::self_test_try::SelfTest, views::markdown}};
 use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
 use text::words::counted;

@@ -1,0 +1,111 @@
+//! A nightly run from its options to its exit code.
+//!
+//! Each step is in the journal before it runs, so the same command resumes after a reboot.
+
+use crate::{CampaignError, CommandEnd, agenda::Agenda, attempts::Attempts};
+use parking_lot::Mutex;
+use run::interrupt::Interrupt;
+use std::sync::Arc;
+use super::{clean_up, dry_run, load, migrate, records::{failing_plans::FailingPlans, header::NightHeader, nights::{Nights, earlier::Earlier}, results::Results}, request::Request, scheduling::{agenda::Sources, client_tests, known_bugs, night::Night, open_bugs, preparation}, settings::{NightlyOptions, matrix::{self, Matrix, ReadPlan}}, start, steps::Steps, triage::Triage, views::outputs};
+use targets::undo::heal;
+
+/// Runs a night, or resumes the last one.
+pub fn run(options: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
+    let attempts = Attempts::new()?;
+    let (request, matrix) = Request::accept(options, read)?;
+    if options.dry_run {
+        return dry_run::list(&request, matrix);
+    }
+
+    heal::before_a_run()?;
+    let nights = Nights::open(&options.out)?;
+    let mut results = open(&request, matrix, &nights)?;
+    let agenda = plan_tests(&request, &mut results, attempts.interrupt())?;
+    let triage = options.triage.then(|| prepare_triage(&request, &mut results));
+    outputs::write(&results)?;
+
+    let steps = Steps::new(&results, &request.targets, attempts.children(), &options.runs_dir);
+    let results = Arc::new(Mutex::new(results));
+    Night::new(&steps, &results, agenda, triage).run(&attempts)?;
+
+    let mut results = results.lock();
+    if !attempts.children().are_interrupted() {
+        finish(&mut results, options)?;
+    }
+    report(&results, options)
+}
+
+/// Returns the results of the nightly run that is resumed, or of a new one, with its matrix.
+fn open(request: &Request<'_>, matrix: Matrix, nights: &Nights) -> Result<Results, CampaignError> {
+    let options = request.options;
+    migrate::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
+    let stored = load::with_issues(nights.path(), &options.settings.known_issues)?;
+    clean_up::before(nights.path(), &stored.store.bugs, options.disk_limit);
+
+    let mut header = NightHeader::of_options(options, request.seed);
+    header.server_settings = request.targets.server_settings();
+    header.proven = known_bugs::proven(&stored.store.bugs, &request.targets);
+    let mut results = start::begin(options, nights, header, stored, || request.builds(&matrix))?;
+
+    let header = request.with_commands(&results.journal.header);
+    results.matrix = if header.seed == request.seed && header.settings == options.settings {
+        matrix
+    } else {
+        matrix::combine(&header.settings, header.seed, request.read)?
+    };
+    Ok(results)
+}
+
+/// Returns the agenda of the tests that are left, and notes in the results which cannot run.
+fn plan_tests(request: &Request<'_>, results: &mut Results, interrupt: &Interrupt) -> Result<Agenda, CampaignError> {
+    let header = request.with_commands(&results.journal.header);
+    client_tests::fit(results, interrupt);
+    preparation::arrange(&mut results.matrix, &header, &Earlier::of(&results.past));
+    let sources = Sources {
+        header: &header,
+        rows: &results.journal.rows,
+        matrix: &results.matrix,
+        targets: &request.targets,
+        past: &results.past,
+        bugs: &results.store.bugs,
+        failing: &FailingPlans::of(results.nights()),
+        read: request.read,
+    };
+    let (mut agenda, skipped) = sources.agenda()?;
+    results.skipped = skipped;
+    results.crowding = preparation::set_jobs(&mut agenda, &results.matrix, request.options);
+    Ok(agenda)
+}
+
+/// A baseline that cannot be used is left out, with a warning now and a note in the summary.
+fn prepare_triage(request: &Request<'_>, results: &mut Results) -> Triage {
+    let mut triage = Triage::new(&results.folder);
+    if let Some(baseline) = &request.options.baseline
+        && let Err(sentence) = triage.set_baseline(baseline, request.read)
+    {
+        text::note(format_args!("warning: {sentence}"));
+        results.notes.push(sentence);
+    }
+    triage
+}
+
+/// Closes the journal of a nightly run that was not interrupted.
+fn finish(results: &mut Results, options: &NightlyOptions) -> Result<(), CampaignError> {
+    for row in open_bugs::untested(results) {
+        results.journal.ended(row)?;
+    }
+    results.journal.is_over()?;
+    clean_up::after(results, options.disk_limit);
+    Ok(())
+}
+
+/// Writes the outputs and prints the table.
+fn report(results: &Results, options: &NightlyOptions) -> Result<CommandEnd, CampaignError> {
+    let summary = outputs::publish(results, options.github_annotations)?;
+    if summary.over.is_none() {
+        let progress = summary.tally.progress(None, "runs");
+        let sentence = format!("{progress}; rerun the same command to resume");
+        return Err(CampaignError::Interrupted(sentence));
+    }
+    Ok(summary.end(results.codes))
+}

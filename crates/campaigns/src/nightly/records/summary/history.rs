@@ -1,0 +1,60 @@
+//! [`TestHistory`]: when each test last ran. Each summary hands it on to the next, so a nightly run
+//! reads only the last few nights, however many there are.
+
+use crate::{ledger::{Record, Role, RunOutcome, StepReason}, nightly::{records::bugs::KnownBuilds, settings::matrix::Tried}};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// A test is forgotten once so many nights have not run it.
+pub const REMEMBERED_NIGHTS: usize = 400;
+
+/// The tests of some nights, by label, and the builds that they had.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct TestHistory {
+    nights: usize,
+    tests: BTreeMap<String, TestRuns>,
+    #[serde(default)]
+    pub builds: KnownBuilds,
+}
+
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+struct TestRuns {
+    /// The number of its runs as a new test.
+    runs: u64,
+    /// The number of the last night that ran it, and its outcome unless it is due again at once.
+    night: usize,
+    outcome: Option<RunOutcome>,
+}
+
+impl TestHistory {
+    /// Adds the rows of the next night.
+    pub fn add(&mut self, rows: &[Record]) {
+        self.nights = self.nights.saturating_add(1);
+        self.builds.add_runs(rows);
+        let is_test =
+            |row: &&Record| row.kind.is_run() && !matches!(row.step.role, Role::Triage { .. });
+        for row in rows.iter().filter(is_test) {
+            let test = self.tests.entry(row.label.clone()).or_default();
+            test.runs = test.runs.saturating_add((row.kind == StepReason::Matrix).into());
+            // A run that never started says nothing about its plan.
+            if !row.never_started {
+                let may_hide_failure = row.outcome == RunOutcome::Unknown && !row.is_tolerated();
+                test.night = self.nights;
+                test.outcome = (!may_hide_failure).then_some(row.outcome);
+            }
+        }
+        self.tests.retain(|_, test| self.nights.saturating_sub(test.night) < REMEMBERED_NIGHTS);
+    }
+
+    /// Returns how often each label has run as a new test.
+    pub fn tried(&self) -> Tried {
+        let tried = self.tests.iter().filter(|(_, test)| test.runs > 0);
+        tried.map(|(label, test)| (label.clone(), test.runs)).collect()
+    }
+
+    /// Returns the number of the last night that had this step, and its outcome there.
+    pub fn last_run(&self, label: &str) -> Option<(usize, RunOutcome)> {
+        let test = self.tests.get(label)?;
+        Some((test.night, test.outcome?))
+    }
+}

@@ -1,0 +1,44 @@
+//! Converts the summaries of earlier releases as they are read.
+
+use crate::{ledger::{Role, Skip, Skipped, StepReason}, nightly::{records::migrate::{AGAIN, complete_row, step}, settings::NightSettings}};
+use findings::Kind;
+use super::Summary;
+
+/// Gives a summary what its release did not store.
+pub fn complete_summary(summary: &mut Summary) {
+    let settings = &summary.settings;
+    for row in &mut summary.rows {
+        complete_row(row, settings);
+    }
+    if summary.test_history.is_some() {
+        return;
+    }
+    if summary.skipped.is_empty() {
+        let late = summary.not_run.iter().map(|label| (label, Skip::NoTime));
+        let impossible =
+            summary.impossible.iter().map(|it| (&it.label, Skip::Impossible(it.reason.clone())));
+        let all = late.chain(impossible);
+        summary.skipped = all.filter_map(|(label, why)| skipped(label, why, settings)).collect();
+    }
+    for bug in &mut summary.bugs {
+        bug.found.is_vague = bug.found.has_kind(Kind::Crash) || bug.found.has_kind(Kind::Episode);
+        let groups = summary.findings.iter().filter(|group| group.found.is_same_bug(&bug.found));
+        bug.last_labels = groups.flat_map(|group| group.runs.clone()).collect();
+        bug.last_runs = bug.last_labels.len() as u32;
+        bug.rate = bug.triage.as_ref().and_then(|it| Some(it.result.reproducer.as_ref()?.runs));
+        for result in summary.triage.iter_mut().filter(|it| it.identity == bug.found.identity) {
+            result.key.clone_from(&bug.key);
+        }
+    }
+}
+
+/// Returns a step that a summary lists only by its label.
+fn skipped(label: &str, reason: Skip, settings: &NightSettings) -> Option<Skipped> {
+    let kind = match label {
+        _ if label.starts_with(AGAIN) => StepReason::EarlierFailure,
+        _ if label.starts_with(crate::known::LABEL) => StepReason::KnownIssue,
+        _ => StepReason::Matrix,
+    };
+    let step = step(label, kind, settings);
+    (step.role != Role::Random).then(|| Skipped { label: label.into(), step, reason })
+}

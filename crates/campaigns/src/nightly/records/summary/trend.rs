@@ -1,0 +1,59 @@
+//! [`Trend`]: the figures by which nightly runs are compared.
+
+use crate::ledger::{Record, RunOutcome, StepReason};
+use liveness::Spread;
+use serde::{Deserialize, Serialize};
+
+/// A night in brief.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Trend {
+    /// The time of the beginning.
+    pub began: String,
+    /// The outcome of the night.
+    pub outcome: RunOutcome,
+    /// The number of runs of the matrix.
+    pub runs: usize,
+    /// The median of the runs' throughput.
+    pub ok_per_second: Option<f64>,
+    /// The largest of the runs' gaps.
+    pub longest_gap_ms: Option<f64>,
+    /// The median of the times to check.
+    pub check_ms: Option<f64>,
+    /// The median of the runs' median times to failover, and the worst time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_ms: Option<(u64, u64)>,
+    /// The same for the time to full recovery.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery_ms: Option<(u64, u64)>,
+}
+
+impl Trend {
+    pub fn of(began: &str, outcome: RunOutcome, all: &[Record]) -> Self {
+        let rows = all.iter().filter(|row| row.kind == StepReason::Matrix);
+        let measured: Vec<_> = rows.clone().filter_map(|row| row.measured).collect();
+        let of_all_runs = || all.iter().filter_map(|row| row.measured);
+        let median = |mut values: Vec<f64>| {
+            values.sort_by(f64::total_cmp);
+            values.get(values.len() / 2).copied()
+        };
+        let over_runs = |all: Vec<Spread>| {
+            Some((
+                Spread::of(all.iter().map(|it| it.median_ms))?.median_ms,
+                all.iter().map(|it| it.worst_ms).max()?,
+            ))
+        };
+        // Some episodes record no operations.
+        let with_operations = measured.iter().filter(|it| it.operations > 0);
+        Self {
+            failover_ms: over_runs(of_all_runs().filter_map(|it| it.failover).collect()),
+            recovery_ms: over_runs(of_all_runs().filter_map(|it| it.recovery).collect()),
+            began: began.into(),
+            outcome,
+            runs: rows.count(),
+            ok_per_second: median(with_operations.map(|it| it.ok_per_second).collect()),
+            longest_gap_ms: measured.iter().map(|it| it.longest_gap_ms).max_by(f64::total_cmp),
+            check_ms: median(measured.iter().map(|it| it.check_ms).collect()),
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! [`Request`]: the options of a nightly run once they have been accepted, and what follows from them
+//! before any file is created.
+
+use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
+use std::collections::BTreeSet;
+use super::{records::header::NightHeader, scheduling::triage_queue, settings::{NightlyOptions, matrix::{self, Matrix, ReadPlan}, named_files::NamedFiles, targets::Targets, unused_flags}};
+
+/// A nightly run as the user has asked for it. A resumed one has the seed of its journal instead.
+pub struct Request<'a> {
+    pub options: &'a NightlyOptions,
+    pub seed: u64,
+    pub targets: Targets,
+    pub read: ReadPlan<'a>,
+}
+
+impl<'a> Request<'a> {
+    /// Rejects options that cannot be run. Returns the request and its tests.
+    pub fn accept(options: &'a NightlyOptions, read: ReadPlan<'a>) -> Result<(Self, Matrix), CampaignError> {
+        let seed = options.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
+        NamedFiles::of(&options.settings)?;
+        reject_unused_baseline(options)?;
+        let matrix = matrix::combine(&options.settings, seed, read)?;
+        for bug in &options.fixed {
+            Fix::registered(bug)?;
+        }
+        warn_of_watched_rounds(&matrix);
+        let targets = Targets::of(&options.settings, read);
+        Ok((Self { options, seed, targets, read }, matrix))
+    }
+
+    /// Returns a stored header with the arguments of the user's commands again, which plans need.
+    pub fn with_commands(&self, stored: &NightHeader) -> NightHeader {
+        let mut header = stored.clone();
+        header.settings = stored.settings.with_commands_of(&self.options.settings);
+        header
+    }
+
+    /// Returns the builds that tonight's tests would have.
+    pub fn builds(&self, matrix: &Matrix) -> Result<Builds, CampaignError> {
+        let mut all = Builds::default();
+        let mut seen = BTreeSet::new();
+        let of_issues = matrix::known_tests(&self.options.settings, 0, self.read)?;
+        for test in matrix.tests().chain(of_issues) {
+            let client = test.cell.plan.config.workload.client_words();
+            if seen.insert((self.targets.subject(&test), client)) {
+                all.add(&Builds::of(&self.targets.builds(&test)));
+            }
+        }
+        Ok(all)
+    }
+}
+
+fn reject_unused_baseline(options: &NightlyOptions) -> Result<(), CampaignError> {
+    let Some(baseline) = &options.baseline else { return Ok(()) };
+    if !options.triage {
+        return Err(CampaignError::Settings(
+            "only triage uses the baseline: remove it, or remove triage = false".into(),
+        ));
+    }
+    if options.settings.budget.ms < triage_queue::LIMIT_MS_MIN {
+        return Err(CampaignError::Settings(format!(
+            "only triage uses the baseline, and it needs a time limit of {} s or more: raise the \
+             limit, or remove the baseline",
+            triage_queue::LIMIT_MS_MIN / 1_000
+        )));
+    }
+    unused_flags::reject_in_baseline(baseline)
+}
+
+fn warn_of_watched_rounds(matrix: &Matrix) {
+    let mut rounds = matrix.rounds.iter().flat_map(Series::planned);
+    if rounds.any(|round| round.cell.plan.execution.is_watched()) {
+        text::note("warning: with --live or --metrics, each round starts a new cluster");
+    }
+}

@@ -1,0 +1,37 @@
+//! Prepares the matrix and the agenda for this machine, and tells the user what they have.
+
+use crate::{agenda::Agenda, ledger::Role, nightly::{records::{header::NightHeader, nights::earlier::Earlier}, settings::{NightlyOptions, matrix::Matrix}}, spare_jobs};
+use text::words::counted;
+
+/// Keeps this shard's cells, puts those first that earlier runs neglected, and prints their kind.
+pub fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
+    matrix.keep(header.shard);
+    matrix.least_tried_first(header.seed, &earlier.tried);
+    matrix.longest_waiting_first(|label| earlier.last_run(label));
+    let roles = matrix.cells.iter().map(|cell| matrix.step_of(&cell.label).role);
+    let plans = counted(roles.filter(|role| *role != Role::Random).count(), "plan");
+    let tests = match header.settings.sweep {
+        Some(true) if !matrix.rounds.is_empty() => {
+            format!("the sweep of {plans}, and rounds on a long-lived cluster")
+        }
+        Some(true) => format!("the sweep of {plans}, then random combinations"),
+        _ => format!("a matrix of {plans}"),
+    };
+    text::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
+}
+
+/// Gives the agenda its jobs, and tells the user if there must be fewer or could be more. Returns
+/// a sentence if the machine is too small for them.
+pub fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, options: &NightlyOptions) -> Option<String> {
+    let jobs = options.jobs;
+    match agenda.set_jobs(jobs) {
+        Some(reason) if jobs > 1 => {
+            text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
+        }
+        None if matrix.cells_and_rounds().count() > jobs => {
+            spare_jobs::note(jobs, options.settings.real_target().is_some());
+        }
+        _ => {}
+    }
+    spare_jobs::crowding(agenda.jobs())
+}

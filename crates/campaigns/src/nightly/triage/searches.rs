@@ -1,0 +1,82 @@
+//! The folders of the searches for reproducers, in `failing-plans/triage/`.
+//!
+//! Each has the failed `plan.json` and its `rounds/`, and the journal and results of `shrink`. So a
+//! search continues in a later nightly run, or on another machine.
+
+use crate::{CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, nightly::{migrate, records::{bugs::{Bugs, Search, stem}, failing_plans::FailingPlans, folders}}, shrink::{JOURNAL, Wanted}};
+use findings::Subject;
+use judge::Verdict;
+use plan::Plan;
+use run_directory::{RunDirectory, file_name};
+use std::{fs, path::{Path, PathBuf}};
+
+const SEARCHES: &str = "triage";
+
+/// Begins a search from a run that showed a failure with this identity.
+pub fn begin(identity: &str, run: &RunDirectory, night: &Path) -> Result<Search, CampaignError> {
+    let missing = || CampaignError::Unexpected("its run has no verdict with this failure".into());
+    let verdict = Verdict::read(run)?.ok_or_else(missing)?;
+    let sought = Sought::named(&verdict, identity).ok_or_else(missing)?;
+    // A search of episodes has shrunk them already.
+    let episode = verdict.findings.iter().find_map(|finding| match finding.subject {
+        Some(Subject::Episode(number)) if sought.is(finding) => Some(run.episode(number)),
+        _ => None,
+    });
+    let plan = Plan::read(&episode.filter(|file| file.is_file()).unwrap_or_else(|| run.plan()))?;
+    // After an interruption, the same run leads to the same folder and its journal.
+    let run_id = plan::hash(run.path().as_os_str().as_encoded_bytes());
+    let folder = format!("{}.{run_id}", stem(identity));
+    let path = folders::subfolder(&parent_folder(night)?, &folder)?;
+    EarlierRounds::read(run.path(), &plan)?.write_run(&path, &plan)?;
+    Ok(Search { folder, wanted: Wanted::of(sought, &plan, &verdict), is_over: false })
+}
+
+/// Returns the folder of a search, unless its plan is gone.
+pub fn folder(search: &Search, night: &Path) -> Option<PathBuf> {
+    let failing = FailingPlans::of(night.parent()?);
+    let relative = format!("{SEARCHES}/{}", file_name::of(&search.folder));
+    folders::inside(failing.path(), relative).filter(|path| path.join("plan.json").is_file())
+}
+
+/// Returns true if a search has made a step.
+pub fn has_begun(search: &Search, night: &Path) -> bool {
+    let journal = folder(search, night).and_then(|folder| fs::read(folder.join(JOURNAL)).ok());
+    journal.is_some_and(|bytes| bytes.trim_ascii_end().contains(&b'\n'))
+}
+
+/// Copies the folder of a search among the files that a shard hands to the merge.
+pub fn hand_over(search: &Search, night: &Path) -> Result<(), CampaignError> {
+    let Some(from) = folder(search, night) else { return Ok(()) };
+    folders::copy_tree(&from, &folders::failing(night)?.join(name_in_shard(search)))
+}
+
+/// Takes a search from a shard's night, if it has got further there.
+pub fn adopt(search: &Search, shard: &Path, night: &Path) -> Result<(), CampaignError> {
+    let from = folders::inside(shard, format!("failing/{}", name_in_shard(search)));
+    let Some(from) = from.filter(|from| from.is_dir()) else { return Ok(()) };
+    let to = parent_folder(night)?.join(file_name::of(&search.folder));
+    let progress = |folder: &Path| fs::metadata(folder.join(JOURNAL)).map_or(0, |file| file.len());
+    if progress(&from) >= progress(&to) { folders::copy_tree(&from, &to) } else { Ok(()) }
+}
+
+/// Removes the folders of the searches that no record has, and of the bugs that were given up.
+pub fn remove_unused(bugs: &Bugs, nights: &Path) {
+    let parent = folders::inside(FailingPlans::of(nights).path(), SEARCHES);
+    for entry in parent.into_iter().flat_map(fs::read_dir).flatten().flatten() {
+        let is_in_entry = |search: &Search| entry.file_name() == *search.folder;
+        let owners = || bugs.0.values().filter(|bug| bug.search.as_ref().is_some_and(is_in_entry));
+        let is_used = owners().any(|bug| !bug.plans.is_empty());
+        let awaits_record = owners().next().is_none() && migrate::has_case(&entry.path());
+        if !is_used && !awaits_record && entry.path().join("plan.json").is_file() {
+            let _ = fs::remove_dir_all(entry.path());
+        }
+    }
+}
+
+fn name_in_shard(search: &Search) -> String {
+    format!("search.{}", file_name::of(&search.folder))
+}
+
+fn parent_folder(night: &Path) -> Result<PathBuf, CampaignError> {
+    folders::subfolder(FailingPlans::of(night.parent().unwrap_or(night)).path(), SEARCHES)
+}

@@ -1,0 +1,49 @@
+//! Writes all views of a nightly run into its folder, and prints its result.
+//!
+//! Until the nightly run is over, the files report that it was interrupted.
+
+use crate::{CampaignError, nightly::records::{bugs::{BugView, State}, folders, results::Results, summarize, summary::{self, Summary}}};
+use run_directory::write_whole;
+use std::path::Path;
+use super::{annotations, card::Card, junit, markdown, page, table};
+
+/// Writes the summaries, the JUnit file and the page.
+pub fn write(results: &Results) -> Result<Summary, CampaignError> {
+    let Results { folder, past, .. } = results;
+    let summary = summarize::summary(results);
+    write_whole(&folder.join(summary::FILE), &summary.to_json()?)?;
+    write_whole(&folder.join("summary.md"), markdown::text(&summary).as_bytes())?;
+    write_whole(&folder.join("junit.xml"), junit::xml(&summary)?.as_bytes())?;
+    let html = page::html(&summary, past, folder, page::Reader::OfArtifact);
+    write_whole(&folder.join(page::FILE), html.as_bytes())?;
+    Ok(summary)
+}
+
+/// Writes those files and the issues, and prints the table. `annotate` adds GitHub's annotations.
+pub fn publish(results: &Results, annotate: bool) -> Result<Summary, CampaignError> {
+    let summary = write(results)?;
+    write_issues(&summary, &results.folder)?;
+    let night = folders::shown(&results.folder);
+    for line in table::lines(&summary, Path::new(&night), report::Form::of_stdout()) {
+        text::prepared(&line);
+    }
+    if annotate {
+        annotations::lines(&summary).iter().for_each(text::annotation);
+    }
+    text::result(format_args!("nightly run: {night}"));
+    Ok(summary)
+}
+
+/// Writes a file for each bug that showed or is fixed, from which a workflow updates its issue.
+fn write_issues(summary: &Summary, night: &Path) -> Result<(), CampaignError> {
+    // Those of an interrupted try may no longer be true.
+    folders::remove_issues(night);
+    // A fix is written again, in case the workflow has missed the night that proved it.
+    let is_own = |bug: &&BugView| !bug.found.known || bug.found.is_declared();
+    for bug in summary.bugs.iter().filter(is_own).filter(|bug| bug.state != State::NotSeen) {
+        let card = Card::of(bug, summary, Path::new(""));
+        let file = folders::issue(night, &bug.key)?;
+        write_whole(&file, markdown::issue(&card, summary).as_bytes())?;
+    }
+    Ok(())
+}
