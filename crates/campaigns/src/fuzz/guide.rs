@@ -11,26 +11,13 @@
 //! - **Swarm.** Another fourth is drawn by chance, so that no part of the space is left out.
 //! - **Edges.** In every other plan faults end where leases or elections do ([`super::edge`]).
 
-use super::{
-    Space,
-    edge::Edges,
-    generate,
-    rounds::Rounds,
-    search::{self, Candidate, Label},
-    upcoming::{Drawn, Upcoming},
-};
 use crate::{CampaignError, coverage::TargetCoverage};
 use judge::Verdict;
-use plan::{
-    Branch, Plan,
-    config::{ClusterShape, NetworkMode},
-};
+use plan::{Branch, Plan, config::{ClusterShape, NetworkMode}};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use std::{
-    collections::{BTreeMap, VecDeque},
-    time::Duration,
-};
+use std::{collections::{BTreeMap, VecDeque}, time::Duration};
+use super::{Space, edge::Edges, generate, rounds::Rounds, search, source::{Candidate, Label}, upcoming::{Drawn, Upcoming}};
 
 /// The number of parents that are remembered: the last ones that reached something new.
 const PARENTS_MAX: usize = 32;

@@ -107,7 +107,7 @@ impl<'a> Summary<'a> {
     }
 
     /// Returns the probes and faults that were not tested, by the reason.
-    pub(super) fn untested(&self, space: &Space) -> Vec<(String, Vec<&'a str>)> {
+    pub fn untested(&self, space: &Space) -> Vec<(String, Vec<&'a str>)> {
         let (probes, mut untested) = (|| self.probes(space), Vec::new());
         let mut add = |what: &str, names: Vec<&'a str>| {
             untested.extend((!names.is_empty()).then(|| (what.to_owned(), names)));

@@ -1,0 +1,117 @@
+//! Runs the [sweep](super::sweep) as a search, in the order that its agenda chooses.
+
+use crate::{CampaignError, agenda::{Agenda, Cut, Ended, Limit, Test, Tests}, ledger::{Gap, Ledger, Record, Role, Skipped, Tally, Tolerated}};
+use judge::RunVerdict;
+use std::{path::Path, time::Duration};
+use super::{Fix, Fuzzing, Space, generate, is_upgrade, search, source::{Candidate, Label, Source}, sweep::{FIRST_PASS, Impossible, ROUNDS, Summary, Sweep}};
+
+/// The limit of a search that only its number of runs ends.
+const ENDLESS: Duration = Duration::from_hours(1_000_000);
+
+/// The agenda of a sweep, as the source of `fuzz`.
+struct Scheduled {
+    space: Space,
+    agenda: Agenda,
+    impossible: Vec<Skipped>,
+}
+
+/// Tests these fixes, and then runs the sweep on `jobs` clusters at once. The target must be real
+/// binaries. Named `probes` run once each; without any, the default ones take turns with rounds on a
+/// long-lived cluster.
+pub fn run_sweep(
+    fuzzing: &Fuzzing,
+    jobs: u32,
+    probes: &[String],
+    fixes: &[Fix],
+) -> Result<RunVerdict, CampaignError> {
+    search::run(fuzzing, jobs, Tolerated::KnownBugs, fixes, probes, |earlier| {
+        Scheduled::new(fuzzing, jobs, probes, earlier)
+    })
+}
+
+impl Scheduled {
+    /// `earlier` has the seeds that failed in earlier searches, each with its space.
+    fn new(
+        fuzzing: &Fuzzing,
+        jobs: u32,
+        probes: &[String],
+        earlier: Vec<(u64, Space)>,
+    ) -> Result<Self, CampaignError> {
+        let Fuzzing { seed, shard, runs_max, time_max, .. } = *fuzzing;
+        let mut sweep = Sweep::new(seed, &fuzzing.space, "");
+        sweep.names = probes.to_vec();
+        sweep.steps_max =
+            usize::try_from(runs_max).unwrap_or(usize::MAX).saturating_sub(earlier.len());
+        let (mut tests, mut impossible) = (Tests::default(), Vec::new());
+        for (place, (seed, space)) in (0..runs_max).zip(earlier).filter(|it| shard.has_place(it.0))
+        {
+            let (label, plan) =
+                (format!("regression-{place}"), generate::plan(seed, &space, None)?);
+            tests.unresolved.push(label.clone());
+            tests.listed.push(Test::of_plan(
+                label,
+                Role::EarlierFailure { issue: None }.into(),
+                plan,
+            ));
+        }
+        let mut pass = sweep.first_pass()?;
+        if probes.is_empty() && time_max.is_some() {
+            // Not all will fit, so searches with different seeds begin with different ones.
+            let first = seed.wrapping_sub(1) % FIRST_PASS.len() as u64;
+            pass.sort_by_key(|it| it.cluster < first);
+        }
+        // A search cannot pass without it.
+        pass.sort_by_key(|probe| !probe.test.as_ref().is_ok_and(|it| is_upgrade(&it.cell.plan)));
+        for probe in pass.into_iter().filter(|it| shard.has_place(it.cluster)) {
+            match probe.test {
+                Ok(test) => tests.listed.push(test),
+                Err(it) => impossible.push(it.into()),
+            }
+        }
+        if let Some(mut series) = sweep.series() {
+            let refused = series.plan_more(shard)?;
+            let (label, step) = (String::from(ROUNDS), Role::Round { number: 1 }.into());
+            impossible.extend(refused.map(|why| Impossible { label, step, why }.into()));
+            tests.rounds.extend(Some(series).filter(|it| !it.waiting.is_empty()));
+        }
+        let ms = time_max.unwrap_or(ENDLESS).min(ENDLESS).as_millis() as u64;
+        let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
+        let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
+        if let Some(reason) = agenda.set_jobs(jobs as usize).filter(|_| jobs > 1) {
+            text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
+        }
+        Ok(Self { space: sweep.space, agenda, impossible })
+    }
+}
+
+impl Source for Scheduled {
+    fn jobs(&self) -> Option<usize> {
+        Some(self.agenda.jobs())
+    }
+
+    fn next(&mut self, job: usize, after: Duration) -> Result<Option<Candidate>, CampaignError> {
+        let test = self.agenda.next(job, after.as_millis() as u64)?;
+        Ok(test.map(|Test { step, cell }| Candidate {
+            label: Label::Scheduled { label: cell.label, step },
+            seed: cell.seed,
+            plan: cell.plan,
+        }))
+    }
+
+    fn ended(&mut self, candidate: &Candidate, record: &Record, took: Duration) {
+        let Label::Scheduled { label, step } = candidate.label.clone() else { return };
+        let worked_ms = Some(record.effort.worked.as_millis() as u64).filter(|it| *it > 0);
+        let (outcome, took_ms) = (record.outcome, took.as_millis() as u64);
+        let is_tolerated = record.gap.is_some_and(Gap::is_tolerated);
+        let ended = Ended { label, step, outcome, is_tolerated, took_ms, worked_ms, gain: 0.0 };
+        self.agenda.learn(ended, None);
+    }
+
+    fn take_skipped(&mut self) -> Vec<Skipped> {
+        [std::mem::take(&mut self.impossible), self.agenda.take_skipped()].concat()
+    }
+
+    fn conclude(&self, ledger: &Ledger, tally: &Tally, elapsed: Duration, runs_dir: &Path) {
+        Summary { ledger, tally }.print(&self.space, elapsed, runs_dir);
+    }
+}
