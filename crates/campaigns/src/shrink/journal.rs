@@ -17,17 +17,13 @@
 //! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 
-use super::{clue::Clue, odds::Counts};
-use crate::{
-    CampaignError,
-    attempts::{Sought, sought::Focus},
-    journal::{Contents, Format, Journal},
-};
+use crate::{CampaignError, attempts::{Sought, sought::Focus}, journal::{Contents, Format, Journal}};
 use findings::Failure;
 use plan::{Plan, migrate::OldText};
 use run_directory::plain_file::{self, JOURNAL_BYTES_MAX, PLAN_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, marker::PhantomData, path::Path};
+use super::{clue::Clue, migrate, odds::Counts};
 
 pub const FORMAT: Format<Head, ShrinkStep> = Format {
     name: "jepsen-tikv shrink journal",
@@ -44,19 +40,19 @@ pub const FORMAT: Format<Head, ShrinkStep> = Format {
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Head {
     format: String,
-    version: u32,
+    pub(super) version: u32,
     tool_version: String,
     /// The hash of the plan that is shrunk.
     pub plan_hash: String,
     /// The number of attempts before a plan counts as one that does not fail.
     pub attempts_per_step: u32,
     /// The failure of the plan's run.
-    #[serde(deserialize_with = "super::migrate::wanted")]
+    #[serde(deserialize_with = "migrate::wanted")]
     pub wanted: Failure,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     clue: Option<Clue>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    focus: Option<Focus>,
+    pub(super) focus: Option<Focus>,
 }
 
 /// The failure that is shrunk, and when it happened.
@@ -156,14 +152,6 @@ impl Head {
         Self { format, version, tool_version, plan_hash, attempts_per_step, wanted, clue, focus }
     }
 
-    /// Converts the header of an earlier version.
-    fn migrated(self) -> Self {
-        if self.version >= 6 {
-            return self;
-        }
-        Self { wanted: findings::migrate::failure(self.wanted), ..self }
-    }
-
     /// Checks that the journal is about this plan, with the same number of attempts; the error says
     /// what it is about.
     fn is_of(&self, plan_hash: &str, attempts_per_step: u32) -> Result<(), String> {
@@ -211,7 +199,7 @@ impl ShrinkJournal {
         begin: impl FnOnce() -> Result<Wanted, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let (head, steps) = match found {
-            Some(Contents { header, records }) => (header.migrated(), records),
+            Some(Contents { header, records }) => (migrate::head(header), records),
             None => (Head::new(plan_hash.to_owned(), attempts_per_step, begin()?), Vec::new()),
         };
         head.is_of(plan_hash, attempts_per_step).map_err(|reason| {
@@ -229,14 +217,9 @@ impl ShrinkJournal {
         self.old_text.as_ref().map_or_else(|| plan.to_json(), |old| old.of(plan))
     }
 
-    /// Returns the failure that every kept step must show. Earlier releases stored only its
-    /// identity, so the rest is that of the run, if it still has the same.
+    /// Returns the failure that every kept step must show. `of_run` is that of the plan's run.
     pub(crate) fn sought(&self, of_run: Option<Sought>) -> Sought {
-        let of_run = of_run
-            .filter(|run| findings::migrate::is_same_failure(&self.head.wanted, &run.failure));
-        let failure = of_run.as_ref().map_or(&self.head.wanted, |run| &run.failure).clone();
-        let of_run = of_run.map(|run| run.focus);
-        Sought { focus: self.head.focus.clone().or(of_run).unwrap_or_default(), failure }
+        migrate::sought(&self.head, of_run)
     }
 
     /// Returns the clue of the failure that is shrunk.
@@ -270,10 +253,12 @@ impl ShrinkJournal {
         rate.or_else(|| self.tried(plan_hash, TrialPurpose::Step))
     }
 
-    /// Returns the attempts at the plan that is shrunk, if an earlier release measured them.
+    /// Returns the attempts at the plan that is shrunk, if the journal has measured them.
     pub(crate) fn reference(&self) -> Option<Counts> {
-        let whole = self.tried(&self.head.plan_hash, TrialPurpose::Step);
-        whole.filter(|_| self.head.focus.is_none()).map(ShrinkStep::counts)
+        if !migrate::measures_whole_plan(&self.head) {
+            return None;
+        }
+        self.tried(&self.head.plan_hash, TrialPurpose::Step).map(ShrinkStep::counts)
     }
 
     /// Returns the next step, before its first attempt.

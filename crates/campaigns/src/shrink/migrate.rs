@@ -1,8 +1,10 @@
-//! Reads the header of a shrink journal of version 2, whose `wanted` has classes of anomalies
-//! instead of a failure.
+//! Converts the headers of earlier versions of the shrink journal. In version 2, `wanted` has classes of
+//! anomalies instead of a failure.
 
+use crate::attempts::Sought;
 use findings::{Failure, Finding, Kind};
 use serde::{Deserialize, Deserializer, de::Error};
+use super::journal::Head;
 
 /// The field `wanted` of version 2. Its kinds of keys and its names are not needed.
 #[derive(Deserialize)]
@@ -32,6 +34,31 @@ enum Class {
     BrokenExperiment,
     ServerCrash,
     ReplicaDivergence,
+}
+
+/// Converts the crash signatures of a header before version 6.
+pub(super) fn head(mut head: Head) -> Head {
+    if head.version < 6 {
+        head.wanted = findings::migrate::failure(head.wanted);
+    }
+    head
+}
+
+/// Returns the failure that a journal follows. Earlier releases stored only its identity, so the rest
+/// is that of the run, if it still has the same.
+pub(super) fn sought(head: &Head, of_run: Option<Sought>) -> Sought {
+    let stored_focus = head.focus.clone();
+    match of_run {
+        Some(run) if findings::migrate::is_same_failure(&head.wanted, &run.failure) => {
+            Sought { failure: run.failure, focus: stored_focus.unwrap_or(run.focus) }
+        }
+        _ => Sought { failure: head.wanted.clone(), focus: stored_focus.unwrap_or_default() },
+    }
+}
+
+/// Returns true for a journal before version 5, whose step for the whole plan measures its rate.
+pub(super) fn measures_whole_plan(head: &Head) -> bool {
+    head.focus.is_none()
 }
 
 /// Reads the failure that a journal follows, in any version.

@@ -19,7 +19,7 @@ pub struct Counts {
     pub failed: u32,
     /// The number of those that ended at their failure, before the plan's end.
     pub stopped_early: u32,
-    /// The time in which their clients worked; 0 if an earlier release did not record it.
+    /// The time in which their clients worked; 0 if it is unknown.
     pub worked_ms: u64,
 }
 
