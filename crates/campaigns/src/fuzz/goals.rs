@@ -1,22 +1,11 @@
 //! The goals of a search as a whole.
 
-use super::{Fix, Space};
 use crate::ledger::request_name;
 use findings::Topic;
 use nemesis::FaultSpec;
-use plan::{
-    Plan,
-    config::{ClientName, ReplicaRead, TargetConfig, value_name},
-};
+use plan::{Plan, config::{ClientName, ReplicaRead, TargetConfig, value_name}};
 use std::collections::BTreeSet;
-
-/// The only fault that starts the program of `--upgrade-to`.
-pub(crate) const UPGRADE: &str = "rolling-upgrade";
-
-/// Returns true for the plan that is meant to test that program.
-pub(crate) fn is_upgrade(plan: &Plan) -> bool {
-    plan.config.nemesis.faults == [UPGRADE]
-}
+use super::{Fix, Space, UPGRADE};
 
 /// Returns what the user named, and some run must therefore test.
 pub(super) fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {

@@ -26,6 +26,7 @@ pub(crate) mod sweep;
 mod sweep_source;
 mod turns;
 mod upcoming;
+mod upgrade;
 
 pub use comparison::compare;
 pub use fixes::Fix;
@@ -35,12 +36,11 @@ pub(crate) use sweep::{Impossible, Sweep};
 pub use sweep::probe_names;
 pub use sweep_source::run_sweep;
 
-pub(crate) use goals::{UPGRADE, is_upgrade};
+pub(crate) use upgrade::{UPGRADE, is_upgrade};
 
 use crate::{CampaignError, ledger::Tolerated};
 use guide::Plans;
 use judge::RunVerdict;
-use rand::{RngExt, SeedableRng};
 
 /// Tests these fixes, and then runs random or guided plans.
 pub fn command(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict, CampaignError> {

@@ -1,6 +1,6 @@
 //! [`Source`]: what gives a search its plans, and learns from their results.
 
-use crate::{CampaignError, executor::Campaign, ledger::{Ledger, Record, Skipped, Step, Tally}};
+use crate::{CampaignError, ledger::{Ledger, Record, Skipped, Step, Tally}};
 use judge::Verdict;
 use plan::Plan;
 use std::{path::Path, time::Duration};

@@ -42,11 +42,12 @@ impl Scheduled {
         sweep.names = probes.to_vec();
         sweep.steps_max =
             usize::try_from(runs_max).unwrap_or(usize::MAX).saturating_sub(earlier.len());
-        let (mut tests, mut impossible) = (Tests::default(), Vec::new());
-        for (place, (seed, space)) in (0..runs_max).zip(earlier).filter(|it| shard.has_place(it.0))
+        let mut tests = Tests::default();
+        let mut impossible = Vec::new();
+        for (place, (seed, space)) in (0..runs_max).zip(earlier).filter(|(place, _)| shard.has_place(*place))
         {
-            let (label, plan) =
-                (format!("regression-{place}"), generate::plan(seed, &space, None)?);
+            let label = format!("regression-{place}");
+let plan = generate::plan(seed, &space, None)?;
             tests.unresolved.push(label.clone());
             tests.listed.push(Test::of_plan(
                 label,
@@ -58,26 +59,29 @@ impl Scheduled {
         if probes.is_empty() && time_max.is_some() {
             // Not all will fit, so searches with different seeds begin with different ones.
             let first = seed.wrapping_sub(1) % FIRST_PASS.len() as u64;
-            pass.sort_by_key(|it| it.cluster < first);
+            pass.sort_by_key(|probe| probe.cluster < first);
         }
         // A search cannot pass without it.
-        pass.sort_by_key(|probe| !probe.test.as_ref().is_ok_and(|it| is_upgrade(&it.cell.plan)));
-        for probe in pass.into_iter().filter(|it| shard.has_place(it.cluster)) {
+        pass.sort_by_key(|probe| !probe.test.as_ref().is_ok_and(|test| is_upgrade(&test.cell.plan)));
+        for probe in pass.into_iter().filter(|probe| shard.has_place(probe.cluster)) {
             match probe.test {
                 Ok(test) => tests.listed.push(test),
-                Err(it) => impossible.push(it.into()),
+                Err(probe) => impossible.push(probe.into()),
             }
         }
         if let Some(mut series) = sweep.series() {
             let refused = series.plan_more(shard)?;
-            let (label, step) = (String::from(ROUNDS), Role::Round { number: 1 }.into());
+            let label = String::from(ROUNDS);
+let step = Role::Round { number: 1 }.into();
             impossible.extend(refused.map(|why| Impossible { label, step, why }.into()));
-            tests.rounds.extend(Some(series).filter(|it| !it.waiting.is_empty()));
+            if !series.waiting.is_empty() {
+tests.rounds.push(series);
+}
         }
         let ms = time_max.unwrap_or(ENDLESS).min(ENDLESS).as_millis() as u64;
         let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
         let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
-        if let Some(reason) = agenda.set_jobs(jobs as usize).filter(|_| jobs > 1) {
+        if let Some(reason) = agenda.set_jobs(jobs as usize) && jobs > 1 {
             text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
         }
         Ok(Self { space: sweep.space, agenda, impossible })
@@ -100,8 +104,9 @@ impl Source for Scheduled {
 
     fn ended(&mut self, candidate: &Candidate, record: &Record, took: Duration) {
         let Label::Scheduled { label, step } = candidate.label.clone() else { return };
-        let worked_ms = Some(record.effort.worked.as_millis() as u64).filter(|it| *it > 0);
-        let (outcome, took_ms) = (record.outcome, took.as_millis() as u64);
+        let worked_ms = Some(record.effort.worked.as_millis() as u64).filter(|ms| *ms > 0);
+        let outcome = record.outcome;
+let took_ms = took.as_millis() as u64;
         let is_tolerated = record.gap.is_some_and(Gap::is_tolerated);
         let ended = Ended { label, step, outcome, is_tolerated, took_ms, worked_ms, gain: 0.0 };
         self.agenda.learn(ended, None);

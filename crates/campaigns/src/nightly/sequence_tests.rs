@@ -9,7 +9,7 @@ use plan::{Plan, config::Config};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
 use run_directory::RunDirectory;
 use std::{cell::RefCell, fs, path::{Path, PathBuf}};
-use super::{MergeOptions, load, merge::{merged, shards::ShardNight}, records::{clock, folders::{self, JOURNAL}, header::NightHeader, journal::{self, NightJournal}, nights::{Nights, all_in}, results::Results, summary::Summary}, scheduling::agenda_tests::agenda, settings::{NightSettings, NightlyOptions, matrix::Matrix}, start, steps::{evidence::Evidence, recorder, self_test_try::SelfTest}, views::outputs};
+use super::{MergeOptions, load, merge::{merged, shards::ShardNight}, records::{clock, folders::{self, JOURNAL}, header::NightHeader, journal::NightJournal, nights::{Nights, all_in}, results::Results, summary::Summary}, scheduling::agenda_tests::agenda, settings::{NightSettings, NightlyOptions, matrix::Matrix}, start, steps::{evidence::Evidence, recorder, self_test_try::SelfTest}, views::outputs};
 
 const CODES: ExitCodes = ExitCodes::EXAMPLE;
 const TARGET: &str = "embedded";

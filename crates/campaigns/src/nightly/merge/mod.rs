@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use run_directory::{latest::follow, plain_file};
 use shards::{Excluded, ShardNight, Shards};
 use std::path::{Path, PathBuf};
-use super::{clean_up, load, records::{bugs::Observation, clock, failing_plans::FailingPlans, folders::{self, JOURNAL, name_of}, header::NightHeader, journal::{self, NightJournal}, nights::{Nights, bug_store::BugStore, earlier::Earlier}, results::Results}, settings::matrix::{self, Matrix, ReadPlan}, steps::{leftovers, retention::Retention}, triage::searches, views::outputs};
+use super::{clean_up, load, records::{bugs::Observation, clock, failing_plans::FailingPlans, folders::{self, JOURNAL, name_of}, header::NightHeader, journal::NightJournal, nights::{Nights, bug_store::BugStore, earlier::Earlier}, results::Results}, settings::matrix::{self, Matrix, ReadPlan}, steps::{leftovers, retention::Retention}, triage::searches, views::outputs};
 use text::complain;
 
 /// The options of a merge.

@@ -72,7 +72,7 @@ impl NightJournal {
     /// Opens a journal; `None` if it is missing or was cut in its header. The file is unchanged
     /// until something is recorded.
     pub fn open(path: &Path) -> Result<Option<Self>, CampaignError> {
-        FORMAT.read(path)?.map(|it| Self::of(path, it)).transpose()
+        FORMAT.read(path)?.map(|contents| Self::of(path, contents)).transpose()
     }
 
     /// Opens the journal of an earlier night. That only spares work and affects its order, so an
@@ -95,16 +95,10 @@ impl NightJournal {
     }
 
     fn empty(path: &Path, header: NightHeader) -> Result<Self, CampaignError> {
-        let (rows, interrupted, open, triaged, over) = Default::default();
         Ok(Self {
             file: Journal::at(path, &header)?,
             header,
-            rows,
-            interrupted,
-            open,
-            triaged,
-            triages: 0,
-            over,
+rows: Vec::new(), interrupted: BTreeSet::new(), open: BTreeMap::new(), triaged: Vec::new(), triages: 0, over: None,
         })
     }
 
@@ -121,20 +115,22 @@ impl NightJournal {
                 self.open.remove(&row.label);
                 self.rows.push(self.completed(*row));
             }
-            Line::Triaged(mut it) => {
-                self.interrupted.remove(&it.label);
-                (it.seconds, it.ended_after_s) = (clamped(it.seconds), clamped(it.ended_after_s));
+            Line::Triaged(mut result) => {
+                self.interrupted.remove(&result.label);
+                result.seconds = clamped(result.seconds);
+result.ended_after_s = clamped(result.ended_after_s);
                 self.triages += 1;
-                it.number = self.triages;
-                self.triaged.retain(|own| own.label != it.label);
-                self.triaged.push(*it);
+                result.number = self.triages;
+                self.triaged.retain(|own| own.label != result.label);
+                self.triaged.push(*result);
             }
             Line::Over(at) => self.over = Some(at),
         }
     }
 
     fn completed(&self, mut row: Record) -> Record {
-        (row.seconds, row.ended_after_s) = (clamped(row.seconds), row.ended_after_s.map(clamped));
+        row.seconds = clamped(row.seconds);
+row.ended_after_s = row.ended_after_s.map(clamped);
         migrate::complete_row(&mut row, &self.header.settings);
         row
     }
@@ -151,13 +147,13 @@ impl NightJournal {
 
     /// Returns the rows, and those of the runs that have failed but not ended.
     pub(crate) fn rows_so_far(&self) -> Vec<Record> {
-        let failed = self.open.values().filter(|it| it.outcome == RunOutcome::Invalid);
+        let failed = self.open.values().filter(|row| row.outcome == RunOutcome::Invalid);
         self.rows.iter().chain(failed).cloned().collect()
     }
 
     /// Returns the builds of those.
     pub(crate) fn builds(&self) -> Builds {
-        Builds::of(self.rows_so_far().iter().flat_map(|it| &it.builds))
+        Builds::of(self.rows_so_far().iter().flat_map(|row| &row.builds))
     }
 
     /// Records the row of a step that ended.
@@ -174,13 +170,13 @@ impl NightJournal {
     /// night of this name.
     pub(crate) fn observations(&self, rows: &[Record], night: &str) -> Vec<Observation> {
         let of_triage =
-            self.triaged.iter().map(|it| Observation::of_triage(&self.header, it, night));
+            self.triaged.iter().map(|result| Observation::of_triage(&self.header, result, night));
         Observation::of_runs(&self.header, rows, night).into_iter().chain(of_triage).collect()
     }
 
     /// Returns how long the night had lasted at its last result. A resumed one continues from there.
     pub(crate) fn clock_ms(&self) -> u64 {
-        let of_triage = self.triaged.iter().map(|it| (it.ended_after_s * 1e3) as u64);
+        let of_triage = self.triaged.iter().map(|result| (result.ended_after_s * 1e3) as u64);
         of_triage.fold(clock_ms(&self.rows), u64::max)
     }
 

@@ -27,8 +27,8 @@ pub fn complete_row(row: &mut Record, settings: &NightSettings) {
         return;
     }
     row.step = step(&row.label, row.kind, settings);
-    let lack = row.lacks.iter().find(|it| it.name == "the audit");
-    row.undecided_audit = lack.map(|it| it.sentence.clone());
+    let lack = row.lacks.iter().find(|lack| lack.name == "the audit");
+    row.undecided_audit = lack.map(|lack| lack.sentence.clone());
     row.never_started =
         row.outcome == RunOutcome::Crash && row.measured.is_none() && row.exit_code.is_some();
 }
@@ -36,8 +36,8 @@ pub fn complete_row(row: &mut Record, settings: &NightSettings) {
 /// Returns true for the rows of a merge, whose header did not say so.
 pub fn is_merge(rows: &[Record]) -> bool {
     let is_of_shard =
-        |it: &Record| it.kind == StepReason::SelfTest && it.label.starts_with("shard-");
-    rows.iter().any(|it| it.kind == StepReason::Shard || is_of_shard(it))
+        |row: &Record| row.kind == StepReason::SelfTest && row.label.starts_with("shard-");
+    rows.iter().any(|row| row.kind == StepReason::Shard || is_of_shard(row))
 }
 
 /// Returns the step of a row that has only its label.
@@ -56,7 +56,7 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
             Role::KnownIssue { name }.into()
         }
         StepReason::Matrix if parts.len() == 2 => {
-            let round = part(0).strip_prefix("round-").and_then(|it| it.parse().ok());
+            let round = part(0).strip_prefix("round-").and_then(|digits| digits.parse().ok());
             let role = match (part(0), round) {
                 (_, Some(number)) => Role::Round { number },
                 ("standard-test", _) => Role::StandardTest,
@@ -66,9 +66,9 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
             Step::new(role, part(1))
         }
         StepReason::Matrix => {
-            let own = settings.targets.iter().position(|it| label(&[("target", it)]) == part(2));
+            let own = settings.targets.iter().position(|target| label(&[("target", target)]) == part(2));
             let values = parts.iter().copied().map(Into::into).collect();
-            Step::new(Role::Cell { values }, &own.map_or_default(|it| settings.target_name(it)))
+            Step::new(Role::Cell { values }, &own.map_or_default(|number| settings.target_name(number)))
         }
         StepReason::Shard | StepReason::Situation | StepReason::NotTested => Role::Missing.into(),
     }

@@ -8,7 +8,7 @@ pub fn is_try(row: &Record) -> bool {
 
 /// Returns the try that counts.
 pub fn last(rows: &[Record]) -> Option<&Record> {
-    rows.iter().rfind(|it| is_try(it))
+    rows.iter().rfind(|row| is_try(row))
 }
 
 /// Returns true if the tester showed tonight that it catches defects.

@@ -180,7 +180,8 @@ fn share_ms(left_ms: u64, bugs: usize, least_ms: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{Build, Found, StepReason}, nightly::{records::summary::tests::{results_of, row}, triage::queue::*}};
+    use crate::{ledger::{Build, Found, StepReason}, nightly::{records::summary::tests::{results_of, row}}};
+    use super::*;
 
     #[test]
     fn each_new_bug_is_taken_once_from_the_run_that_showed_it_soonest() {

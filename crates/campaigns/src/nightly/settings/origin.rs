@@ -13,7 +13,7 @@ pub struct Origin {
 impl Origin {
     /// Returns the target of this name, or else the first.
     pub fn named(settings: &NightSettings, name: &str) -> Self {
-        let number = (0..settings.targets.len()).find(|it| settings.target_name(*it) == name);
+        let number = (0..settings.targets.len()).find(|number| settings.target_name(*number) == name);
         Self { targets: settings.targets.clone(), number: number.unwrap_or_default() }
     }
 

@@ -22,8 +22,7 @@ pub struct Issues {
 impl Issues {
     /// The issues of these settings, for the nights in a folder.
     pub fn of(settings: &NightSettings, nights: &Path) -> Self {
-        let (declared, identities) = (settings.known_issues.clone(), nights.join(IDENTITIES));
-        Self { declared, identities, of_bugs: BTreeMap::new() }
+        Self { declared: settings.known_issues.clone(), identities: nights.join(IDENTITIES), of_bugs: BTreeMap::new() }
     }
 
     /// Lets each issue excuse its bug in that bug's triage and reproducer. Shrinking may have removed
@@ -42,9 +41,9 @@ impl Issues {
     /// Returns the findings of a step, each with the issue that excuses it.
     pub fn marked(&self, step: &Step, plan: &Plan, judged: &Verdict) -> Vec<Finding> {
         let own = step.reproduces();
-        let declared = self.declared.iter().find(|it| Some(&*it.name) == own);
+        let declared = self.declared.iter().find(|issue| Some(&*issue.name) == own);
         let mut findings = marked(judged, plan.config.workload.client, &self.declared, own);
-        if let Some(issue) = declared.filter(|it| !it.has_marks()) {
+        if let Some(issue) = declared.filter(|issue| !issue.has_marks()) {
             self.mark_own(&mut findings, issue);
         }
         if let Some(issue) = declared
@@ -96,7 +95,7 @@ mod tests {
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         let outcome = |label, kinds: &[Kind]| {
             let mut judged = Verdict::of_nothing("");
-            judged.findings = kinds.iter().map(|it| Finding::new(*it, "", "")).collect();
+            judged.findings = kinds.iter().map(|kind| Finding::new(*kind, "", "")).collect();
             let mut row = row(label, StepReason::KnownIssue, RunOutcome::Invalid, Some(1));
             let issues = Issues::of(&settings, nights.path());
             row.add_verdict(record(issues.marked(&row.step, &plan, &judged)), &plan);

@@ -22,8 +22,8 @@ impl SelfTest {
         let number = tries.len() as u64 + 1;
         // Only an escape is tried again: a false positive or an error is not a matter of luck.
         let is_due = tries.last().is_none_or(|row| row.outcome == RunOutcome::Unknown);
-        let (seed, extent) =
-            (header.seed.wrapping_add(number - 1), header.settings.self_test_extent());
+        let seed = header.seed.wrapping_add(number - 1);
+        let extent = header.settings.self_test_extent();
         (is_due && number <= TRIES).then_some(Self { number, seed, extent })
     }
 

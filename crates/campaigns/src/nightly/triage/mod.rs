@@ -113,7 +113,7 @@ impl Triage {
             best: None,
         };
         let ended = course.run();
-        if let Some(best) = course.best.filter(|_| !matches!(ended, Err(Stop::Interrupted))) {
+        if let Some(best) = course.best && !matches!(ended, Err(Stop::Interrupted)) {
             Files { night: &self.night, runner: &runner, due }.keep(&best, result)?;
         }
         if result.baseline.is_none() {

@@ -2,7 +2,7 @@
 
 use crate::{known::KnownIssue, ledger::Found, nightly::settings::Origin};
 use std::collections::BTreeMap;
-use super::{Observation, OnTarget, Triaged, key::stem, observation::{Event, Sighting}};
+use super::{Bug, Observation, OnTarget, Triaged, key::stem, observation::{Event, Sighting}};
 
 /// All records, by key.
 #[derive(Debug, Clone, Default, PartialEq)]

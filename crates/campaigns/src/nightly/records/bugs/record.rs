@@ -12,7 +12,7 @@ use explain::{Trigger, bug::{Diagnosis, Failures, Shrunk}};
 use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use super::{Moment, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild, Triaged, observation::{Event, Observation, Sighting}};
+use super::{Moment, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild, Triaged, observation::{Event, Observation, Sighting}, on_target::Fixed};
 
 /// The plans of the track record hardly ever miss their bugs, so few passes prove a fix.
 const REGISTERED_PLAN_PASSES: u32 = 5;

@@ -1,7 +1,7 @@
-use crate::{ExitCodes, attempts::sought, ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason}, nightly::{load, records::{clock, folders::name_of, header::NightHeader, journal, nights::{Nights, stored::Stored}, results::Results, summarize, summary::{Summary, tests::row}}, settings::NightSettings, steps::recorder, triage, views::outputs}, statistics::Runs};
+use crate::{ExitCodes, attempts::sought, ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason}, nightly::{load, records::{clock, folders::name_of, header::NightHeader, nights::{Nights, stored::Stored}, results::Results, summarize, summary::{Summary, tests::row}}, settings::NightSettings, steps::recorder, views::outputs}, statistics::Runs};
 use findings::Severity;
 use std::{collections::{BTreeMap, BTreeSet}, fs, path::Path};
-use super::{*, StoredPlan};
+use super::*;
 
 /// A folder of nights whose runs are on one target.
 pub struct Folder {

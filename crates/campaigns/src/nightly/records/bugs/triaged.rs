@@ -152,7 +152,8 @@ impl Triaged {
 
 impl ReproducerReport {
     pub fn rate(&self) -> String {
-        let (failed, runs) = (self.runs.failed, counted(self.runs.all(), "run"));
+        let failed = self.runs.failed;
+        let runs = counted(self.runs.all(), "run");
         format!("fails in {failed} of {runs} on fresh clusters, after about {:.0} s", self.seconds)
     }
 }
@@ -172,16 +173,16 @@ impl OnBaseline {
             Comparison::AlsoInBaseline => "also in the baseline",
             Comparison::Undecided => "undecided",
         };
-        let reason = self.reason.as_ref().map_or_default(|it| format!("; {it}"));
-        let tikv = self.builds.iter().find(|it| it.program == Program::Tikv);
-        let build = tikv.map_or_default(|it| format!(" · TiKV {}", it.version));
+        let reason = self.reason.as_ref().map_or_default(|reason| format!("; {reason}"));
+        let tikv = self.builds.iter().find(|build| build.program == Program::Tikv);
+        let build = tikv.map_or_default(|tikv| format!(" · TiKV {}", tikv.version));
         format!("{answer}: {counts}{reason}{build}")
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::nightly::triage::result::*;
+    use super::*;
 
     #[test]
     fn a_reproducer_that_can_pass_is_run_often_enough() {

@@ -5,7 +5,7 @@ use crate::{ledger::{Found, Record, RunOutcome}, nightly::settings::{NightSettin
 use explain::bug::Diagnosis;
 use serde::{Deserialize, Serialize};
 use std::{collections::{BTreeMap, BTreeSet}, path::PathBuf};
-use super::{Bug, Bugs, Links, Moment, OnTarget, Reproduced, TestedBuild, Triaged, on_target::Fixed, record::Evidence};
+use super::{Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild, Triaged, on_target::Fixed, record::Evidence};
 
 /// The most bugs without news that a summary lists.
 const QUIET_MAX: usize = 50;

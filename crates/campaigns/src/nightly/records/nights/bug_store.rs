@@ -106,7 +106,7 @@ impl BugStore {
             }
             let is_saved =
                 old.is_some_and(|old| old.plans.contains(key) && old.plan() == bug.plan());
-            if let Some(plan) = bug.plan().filter(|_| bug.plans.contains(key) && !is_saved) {
+            if let Some(plan) = bug.plan() && bug.plans.contains(key) && !is_saved {
                 failing.write(key, &serde_json::to_vec_pretty(&plan.plan)?)?;
             }
             let kind = Kind { format: FORMAT.into(), version: VERSION };

@@ -74,7 +74,7 @@ mod tests {
         };
         let passed = Earlier::of(&[night(RunOutcome::Valid)]);
         let wanted = [("a", Short), ("a", Quick), ("a", Whole), ("b", Short)];
-        let reused = wanted.map(|it| passed.reusable(&tested(it.0, it.1)).is_some());
+        let reused = wanted.map(|(binary, extent)| passed.reusable(&tested(binary, extent)).is_some());
         assert_eq!(reused, [true, true, false, false]);
         let disputed = Earlier::of(&[RunOutcome::Valid, RunOutcome::Unknown].map(night));
         assert_eq!(disputed.reusable(&tested("a", Short)), None);

@@ -15,7 +15,7 @@ pub mod earlier;
 use crate::CampaignError;
 use run_directory::{latest, plain_file};
 use std::{fs::{File, OpenOptions, TryLockError}, path::{Path, PathBuf}};
-use super::{folders::name_of, header::NightHeader, journal::NightJournal};
+use super::{folders::{JOURNAL, name_of}, header::NightHeader, journal::NightJournal};
 
 /// The folder of all nights, held by this process alone.
 #[derive(Debug)]

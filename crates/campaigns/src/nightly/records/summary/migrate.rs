@@ -16,7 +16,7 @@ pub fn complete_summary(summary: &mut Summary) {
     if summary.skipped.is_empty() {
         let late = summary.not_run.iter().map(|label| (label, Skip::NoTime));
         let impossible =
-            summary.impossible.iter().map(|it| (&it.label, Skip::Impossible(it.reason.clone())));
+            summary.impossible.iter().map(|step| (&step.label, Skip::Impossible(step.reason.clone())));
         let all = late.chain(impossible);
         summary.skipped = all.filter_map(|(label, why)| skipped(label, why, settings)).collect();
     }
@@ -25,8 +25,8 @@ pub fn complete_summary(summary: &mut Summary) {
         let groups = summary.findings.iter().filter(|group| group.found.is_same_bug(&bug.found));
         bug.last_labels = groups.flat_map(|group| group.runs.clone()).collect();
         bug.last_runs = bug.last_labels.len() as u32;
-        bug.rate = bug.triage.as_ref().and_then(|it| Some(it.result.reproducer.as_ref()?.runs));
-        for result in summary.triage.iter_mut().filter(|it| it.identity == bug.found.identity) {
+        bug.rate = bug.triage.as_ref().and_then(|triage| Some(triage.result.reproducer.as_ref()?.runs));
+        for result in summary.triage.iter_mut().filter(|result| result.identity == bug.found.identity) {
             result.key.clone_from(&bug.key);
         }
     }

@@ -123,10 +123,10 @@ impl Summary {
     pub fn read(night: &Path) -> Option<Self> {
         // A slice is parsed several times as fast as a reader.
         let text = plain_file::read(&night.join(FILE), VERDICT_BYTES_MAX).ok()?;
-        let mut it: Self = serde_json::from_slice(&text).ok()?;
-        take_secrets(&mut it.settings).hide_in_record(&mut it);
-        migrate::complete_summary(&mut it);
-        (it.format == FORMAT && it.version == VERSION).then_some(it)
+        let mut summary: Self = serde_json::from_slice(&text).ok()?;
+        take_secrets(&mut summary.settings).hide_in_record(&mut summary);
+        migrate::complete_summary(&mut summary);
+        (summary.format == FORMAT && summary.version == VERSION).then_some(summary)
     }
 
     /// Returns the file's contents.
@@ -144,8 +144,8 @@ impl Summary {
     /// Returns what was found, in one line.
     pub fn answer(&self) -> String {
         let (known, others): (Vec<&BugView>, Vec<_>) =
-            self.bugs.iter().filter(|it| it.is_news_of(&self.name)).partition(|it| it.found.known);
-        let count = |state| others.iter().filter(|it| it.state == state).count();
+            self.bugs.iter().filter(|bug| bug.is_news_of(&self.name)).partition(|bug| bug.found.known);
+        let count = |state| others.iter().filter(|bug| bug.state == state).count();
         let mut parts = Vec::new();
         if matches!(self.outcome, RunOutcome::Unknown | RunOutcome::Crash) {
             parts.push("not everything could be tested".into());
@@ -155,9 +155,9 @@ impl Summary {
             (State::Back, "returned bug"),
             (State::Ongoing, "ongoing bug"),
         ];
-        parts.extend(
-            names.into_iter().filter(|it| count(it.0) > 0).map(|it| counted(count(it.0), it.1)),
-        );
+        for (state, name) in names.into_iter().filter(|(state, _)| count(*state) > 0) {
+            parts.push(counted(count(state), name));
+        }
         if parts.is_empty() {
             parts.push("no new bug".into());
         }
@@ -173,18 +173,18 @@ impl Summary {
 
     /// Returns the number of runs with each outcome, and of the steps that were left out.
     pub fn counts(&self) -> String {
-        let runs = || self.rows.iter().filter(|it| it.kind.is_run());
-        let count = |outcome| runs().filter(|it| it.outcome == outcome).count();
+        let runs = || self.rows.iter().filter(|row| row.kind.is_run());
+        let count = |outcome| runs().filter(|row| row.outcome == outcome).count();
         let shown =
-            RunOutcome::ALL.into_iter().filter(|it| *it == RunOutcome::Valid || count(*it) > 0);
-        let outcomes: Vec<_> = shown.map(|it| format!("{} {it}", count(it))).collect();
+            RunOutcome::ALL.into_iter().filter(|outcome| *outcome == RunOutcome::Valid || count(*outcome) > 0);
+        let outcomes: Vec<_> = shown.map(|outcome| format!("{} {outcome}", count(outcome))).collect();
         format!("{}: {}{}", counted(runs().count(), "run"), outcomes.join(", "), self.left_out())
     }
 
     /// Returns the end of that line. The other reasons have text of their own, and a line each.
     pub fn left_out(&self) -> String {
         let skipped = self.skipped_by_reason().into_iter();
-        let plain = skipped.filter(|it| !matches!(it.0, Skip::Unusable(_) | Skip::Impossible(_)));
+        let plain = skipped.filter(|(reason, _)| !matches!(reason, Skip::Unusable(_) | Skip::Impossible(_)));
         plain
             .map(|(reason, labels)| format!("; {} {reason}", labels.len()))
             .collect::<Vec<_>>()
@@ -193,7 +193,7 @@ impl Summary {
 
     /// Returns the known bugs that showed tonight, or were proved fixed.
     pub fn known(&self) -> impl Iterator<Item = &BugView> {
-        self.bugs.iter().filter(|it| it.found.known && it.is_news_of(&self.name))
+        self.bugs.iter().filter(|bug| bug.found.known && bug.is_news_of(&self.name))
     }
 
     /// Names the embedded cluster with the defects that its runs had.
@@ -203,18 +203,19 @@ impl Summary {
     }
 
     pub fn is_embedded(&self) -> bool {
-        self.settings.targets.iter().all(|it| it.starts_with("embedded"))
+        self.settings.targets.iter().all(|target| target.starts_with("embedded"))
     }
 
     /// Returns the distinct warnings, each with an archive in the folder `night`.
     pub fn warnings(&self, night: &Path) -> Warnings {
-        let (mut all, mut rows) = (Warnings::default(), Vec::from_iter(&self.rows));
+        let mut all = Warnings::default();
+        let mut rows = Vec::from_iter(&self.rows);
         rows.sort_by_key(|row| row.archive.is_none());
         for row in rows {
-            let archive = row.archive.as_ref().map(|it| night.join(it).display().to_string());
+            let archive = row.archive.as_ref().map(|file| night.join(file).display().to_string());
             // A round that has failed is not audited.
-            let is_news = |it: &Doubt| {
-                row.outcome != RunOutcome::Invalid || !matches!(it, Doubt::UndecidedAudit(_))
+            let is_news = |doubt: &Doubt| {
+                row.outcome != RunOutcome::Invalid || !matches!(doubt, Doubt::UndecidedAudit(_))
             };
             let (kept, others): (Vec<_>, Vec<_>) =
                 row.doubts().into_iter().filter(is_news).partition(Doubt::needs_files);
@@ -227,14 +228,14 @@ impl Summary {
     /// Returns true if the steps took longer than the nightly run, because some ran at once.
     pub fn has_overlaps(&self) -> bool {
         let lasted = self.rows.iter().filter_map(|row| row.ended_after_s).max_by(f64::total_cmp);
-        lasted.is_some_and(|it| self.rows.iter().map(|row| row.seconds).sum::<f64>() > it + 1.0)
+        lasted.is_some_and(|lasted| self.rows.iter().map(|row| row.seconds).sum::<f64>() > lasted + 1.0)
     }
 
     /// Returns the labels of the skipped steps, by their reason.
     pub fn skipped_by_reason(&self) -> BTreeMap<&Skip, Vec<&str>> {
         let mut all = BTreeMap::<_, Vec<_>>::new();
-        for it in &self.skipped {
-            all.entry(&it.reason).or_default().push(&*it.label);
+        for skipped in &self.skipped {
+            all.entry(&skipped.reason).or_default().push(&*skipped.label);
         }
         all
     }
@@ -249,7 +250,7 @@ impl Summary {
         let left = self
             .skipped
             .iter()
-            .filter(|it| it.step.is_new_test() && !it.reason.is_impossible())
+            .filter(|skipped| skipped.step.is_new_test() && !skipped.reason.is_impossible())
             .count();
         (left > 0).then(|| format!("{rounds}{ran} of {} plans ran", ran + left))
     }
@@ -258,7 +259,7 @@ impl Summary {
     pub fn undecided(&self) -> impl Iterator<Item = &Record> {
         self.rows
             .iter()
-            .filter(|it| !it.outcome.is_verdict() && !trust::was_retried(it, &self.rows))
+            .filter(|row| !row.outcome.is_verdict() && !trust::was_retried(row, &self.rows))
     }
 
     /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
@@ -269,7 +270,10 @@ impl Summary {
         let best = self.bugs.iter().find(own).and_then(|bug| {
             bug.triage.as_ref().filter(|triage| triage.night == self.name)?.result.command(night)
         });
-        best.filter(|_| row.outcome == RunOutcome::Invalid).unwrap_or_else(|| row.reproducer(night))
+        match best {
+ Some(command) if row.outcome == RunOutcome::Invalid => command,
+ _ => row.reproducer(night),
+ }
     }
 
     pub fn row(&self, label: &str) -> Option<&Record> {
@@ -285,7 +289,7 @@ impl Summary {
 /// Returns the night's outcome and its end. An error of the settings, the target or the tester has
 /// an exit code of its own, which comes before the verdict.
 pub fn ending(rows: &[Record], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
-    let runs = rows.iter().filter(|it| it.step.role != Role::SelfTest);
+    let runs = rows.iter().filter(|row| row.step.role != Role::SelfTest);
     let errors = runs.chain(trust::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);
     let end_of = |row: &Record| {
         let mut of_others = [CommandEnd::Refused, CommandEnd::TargetFailed].into_iter();

@@ -1,4 +1,4 @@
-use crate::{ledger::{Found, Measurements}, nightly::records::{bugs::{self, Reproduced, ReproducerReport}, header::NightHeader, journal::NightJournal, nights::{earlier::Earlier, past::{PastNight, RECENT_NIGHTS}, stored::Stored}, results::Results, summarize, trust::trusted}};
+use crate::{ledger::{Found, Measurements, StepReason}, nightly::records::{bugs::{self, Reproduced, ReproducerReport}, header::NightHeader, journal::NightJournal, migrate, nights::{earlier::Earlier, past::{PastNight, RECENT_NIGHTS}, stored::Stored}, results::Results, summarize, trust::trusted}};
 use liveness::Spread;
 use std::path::PathBuf;
 use super::*;

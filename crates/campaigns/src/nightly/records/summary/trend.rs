@@ -39,21 +39,21 @@ impl Trend {
         };
         let over_runs = |all: Vec<Spread>| {
             Some((
-                Spread::of(all.iter().map(|it| it.median_ms))?.median_ms,
-                all.iter().map(|it| it.worst_ms).max()?,
+                Spread::of(all.iter().map(|spread| spread.median_ms))?.median_ms,
+                all.iter().map(|spread| spread.worst_ms).max()?,
             ))
         };
         // Some episodes record no operations.
-        let with_operations = measured.iter().filter(|it| it.operations > 0);
+        let with_operations = measured.iter().filter(|run| run.operations > 0);
         Self {
-            failover_ms: over_runs(of_all_runs().filter_map(|it| it.failover).collect()),
-            recovery_ms: over_runs(of_all_runs().filter_map(|it| it.recovery).collect()),
+            failover_ms: over_runs(of_all_runs().filter_map(|run| run.failover).collect()),
+            recovery_ms: over_runs(of_all_runs().filter_map(|run| run.recovery).collect()),
             began: began.into(),
             outcome,
             runs: rows.count(),
-            ok_per_second: median(with_operations.map(|it| it.ok_per_second).collect()),
-            longest_gap_ms: measured.iter().map(|it| it.longest_gap_ms).max_by(f64::total_cmp),
-            check_ms: median(measured.iter().map(|it| it.check_ms).collect()),
+            ok_per_second: median(with_operations.map(|run| run.ok_per_second).collect()),
+            longest_gap_ms: measured.iter().map(|run| run.longest_gap_ms).max_by(f64::total_cmp),
+            check_ms: median(measured.iter().map(|run| run.check_ms).collect()),
         }
     }
 }
