@@ -1,11 +1,14 @@
 //! The goals of a search as a whole.
 
+use super::{Fix, Space, UPGRADE};
 use crate::ledger::request_name;
 use findings::Topic;
 use nemesis::FaultSpec;
-use plan::{Plan, config::{ClientName, ReplicaRead, TargetConfig, value_name}};
+use plan::{
+    Plan,
+    config::{ClientName, ReplicaRead, TargetConfig, value_name},
+};
 use std::collections::BTreeSet;
-use super::{Fix, Space, UPGRADE};
 
 /// Returns what the user named, and some run must therefore test.
 pub(super) fn named(space: &Space, fixes: &[Fix], probes: &[String]) -> BTreeSet<String> {

@@ -11,13 +11,26 @@
 //! - **Swarm.** Another fourth is drawn by chance, so that no part of the space is left out.
 //! - **Edges.** In every other plan faults end where leases or elections do ([`super::edge`]).
 
+use super::{
+    Space,
+    edge::Edges,
+    generate,
+    rounds::Rounds,
+    source::{self, Candidate, Label},
+    upcoming::{Drawn, Upcoming},
+};
 use crate::{CampaignError, coverage::TargetCoverage};
 use judge::Verdict;
-use plan::{Branch, Plan, config::{ClusterShape, NetworkMode}};
+use plan::{
+    Branch, Plan,
+    config::{ClusterShape, NetworkMode},
+};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use std::{collections::{BTreeMap, VecDeque}, time::Duration};
-use super::{Space, edge::Edges, generate, rounds::Rounds, search, source::{Candidate, Label}, upcoming::{Drawn, Upcoming}};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::Duration,
+};
 
 /// The number of parents that are remembered: the last ones that reached something new.
 const PARENTS_MAX: usize = 32;
@@ -128,7 +141,7 @@ impl<'a> Plans<'a> {
     }
 }
 
-impl search::Source for Plans<'_> {
+impl source::Source for Plans<'_> {
     fn next(&mut self, _job: usize, _after: Duration) -> Result<Option<Candidate>, CampaignError> {
         let Some((run, seed, plan)) = self.take_next()? else { return Ok(None) };
         let label = match self.source {

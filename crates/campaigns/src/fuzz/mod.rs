@@ -32,8 +32,8 @@ pub use comparison::compare;
 pub use fixes::Fix;
 pub use options::Fuzzing;
 pub use space::{FuzzProfile, Space};
-pub(crate) use sweep::{Impossible, Sweep};
 pub use sweep::probe_names;
+pub(crate) use sweep::{Impossible, Sweep};
 pub use sweep_source::run_sweep;
 
 pub(crate) use upgrade::{UPGRADE, is_upgrade};
@@ -51,4 +51,3 @@ pub fn command(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict, CampaignE
         Ok(Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided))
     })
 }
-

@@ -1,10 +1,10 @@
 //! [`Fuzzing`]: the options of `fuzz`, and the seeds that follow from them.
 
+use super::Space;
 use histories::Shard;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::{path::PathBuf, time::Duration};
-use super::Space;
 
 /// The options of a fuzzing.
 #[derive(Debug, Clone)]

@@ -1,12 +1,20 @@
 //! The lines that a search prints for its beginning, its runs and its totals.
 
+use super::{
+    Fuzzing,
+    regressions::Regressions,
+    source::{Candidate, Label},
+};
+use crate::{
+    CampaignError,
+    attempts::Attempt,
+    ledger::{Ledger, Record, RunOutcome, Tally},
+};
 use checker::Validity;
-use crate::{CampaignError, attempts::Attempt, ledger::{Ledger, Record, RunOutcome, Tally}};
 use judge::{Judging, Verdict};
 use report::{Form, Output, RunContext, conclude_with};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
-use super::{Fuzzing, regressions::Regressions, source::{Candidate, Label}};
 use text::words::{counted, wrapped};
 
 /// The indentation of a continued line.

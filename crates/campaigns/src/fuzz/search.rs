@@ -2,15 +2,30 @@
 //!
 //! It appends to the regressions file and chooses the runs to keep.
 
+use super::{
+    Fix, Fuzzing, Space, goals, printing,
+    regressions::Regressions,
+    source::{Candidate, Label, Source},
+    sweep::name_of,
+};
+use crate::{
+    CampaignError,
+    attempts::{Attempt, Attempts, RunResult, time_max},
+    bug_report,
+    coverage::RunsCounted,
+    executor::{Campaign, Executor, Task, Work},
+    ledger::{Ledger, Policy, Record, Role, RunOutcome, Scope, Tolerated},
+    seed_shards::SeedRecord,
+    spare_jobs,
+    warnings::Warnings,
+};
 use checker::Validity;
-use crate::{CampaignError, attempts::{Attempt, Attempts, RunResult, time_max}, bug_report, coverage::RunsCounted, executor::{Campaign, Executor, Task, Work}, ledger::{Ledger, Policy, Record, Role, RunOutcome, Scope, Tolerated}, seed_shards::SeedRecord, spare_jobs, warnings::Warnings};
 use findings::known::Withdrawal;
 use judge::{RunVerdict, Verdict};
 use plan::{Plan, config::Config};
 use run::preflight;
 use run_directory::shown;
 use std::time::{Duration, Instant};
-use super::{Fix, Fuzzing, Space, goals, printing, regressions::Regressions, source::{Candidate, Label, Source}, sweep::name_of};
 use targets::undo::heal;
 
 /// The number of plans in a row that cannot be executed before a search gives up.

@@ -1,10 +1,12 @@
 //! [`Source`]: what gives a search its plans, and learns from their results.
 
-use crate::{CampaignError, ledger::{Ledger, Record, Skipped, Step, Tally}};
+use crate::{
+    CampaignError,
+    ledger::{Ledger, Record, Skipped, Step, Tally},
+};
 use judge::Verdict;
 use plan::Plan;
 use std::{path::Path, time::Duration};
-use super::Fix;
 
 /// A plan and where it comes from.
 pub(super) struct Candidate {

@@ -1,9 +1,17 @@
 //! Runs the [sweep](super::sweep) as a search, in the order that its agenda chooses.
 
-use crate::{CampaignError, agenda::{Agenda, Cut, Ended, Limit, Test, Tests}, ledger::{Gap, Ledger, Record, Role, Skipped, Tally, Tolerated}};
+use super::{
+    Fix, Fuzzing, Space, generate, is_upgrade, search,
+    source::{Candidate, Label, Source},
+    sweep::{FIRST_PASS, Impossible, ROUNDS, Summary, Sweep},
+};
+use crate::{
+    CampaignError,
+    agenda::{Agenda, Cut, Ended, Limit, Test, Tests},
+    ledger::{Gap, Ledger, Record, Role, Skipped, Tally, Tolerated},
+};
 use judge::RunVerdict;
 use std::{path::Path, time::Duration};
-use super::{Fix, Fuzzing, Space, generate, is_upgrade, search, source::{Candidate, Label, Source}, sweep::{FIRST_PASS, Impossible, ROUNDS, Summary, Sweep}};
 
 /// The limit of a search that only its number of runs ends.
 const ENDLESS: Duration = Duration::from_hours(1_000_000);
@@ -44,10 +52,11 @@ impl Scheduled {
             usize::try_from(runs_max).unwrap_or(usize::MAX).saturating_sub(earlier.len());
         let mut tests = Tests::default();
         let mut impossible = Vec::new();
-        for (place, (seed, space)) in (0..runs_max).zip(earlier).filter(|(place, _)| shard.has_place(*place))
+        for (place, (seed, space)) in
+            (0..runs_max).zip(earlier).filter(|(place, _)| shard.has_place(*place))
         {
             let label = format!("regression-{place}");
-let plan = generate::plan(seed, &space, None)?;
+            let plan = generate::plan(seed, &space, None)?;
             tests.unresolved.push(label.clone());
             tests.listed.push(Test::of_plan(
                 label,
@@ -62,7 +71,9 @@ let plan = generate::plan(seed, &space, None)?;
             pass.sort_by_key(|probe| probe.cluster < first);
         }
         // A search cannot pass without it.
-        pass.sort_by_key(|probe| !probe.test.as_ref().is_ok_and(|test| is_upgrade(&test.cell.plan)));
+        pass.sort_by_key(|probe| {
+            !probe.test.as_ref().is_ok_and(|test| is_upgrade(&test.cell.plan))
+        });
         for probe in pass.into_iter().filter(|probe| shard.has_place(probe.cluster)) {
             match probe.test {
                 Ok(test) => tests.listed.push(test),
@@ -72,16 +83,18 @@ let plan = generate::plan(seed, &space, None)?;
         if let Some(mut series) = sweep.series() {
             let refused = series.plan_more(shard)?;
             let label = String::from(ROUNDS);
-let step = Role::Round { number: 1 }.into();
+            let step = Role::Round { number: 1 }.into();
             impossible.extend(refused.map(|why| Impossible { label, step, why }.into()));
             if !series.waiting.is_empty() {
-tests.rounds.push(series);
-}
+                tests.rounds.push(series);
+            }
         }
         let ms = time_max.unwrap_or(ENDLESS).min(ENDLESS).as_millis() as u64;
         let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
         let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
-        if let Some(reason) = agenda.set_jobs(jobs as usize) && jobs > 1 {
+        if let Some(reason) = agenda.set_jobs(jobs as usize)
+            && jobs > 1
+        {
             text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
         }
         Ok(Self { space: sweep.space, agenda, impossible })
@@ -106,7 +119,7 @@ impl Source for Scheduled {
         let Label::Scheduled { label, step } = candidate.label.clone() else { return };
         let worked_ms = Some(record.effort.worked.as_millis() as u64).filter(|ms| *ms > 0);
         let outcome = record.outcome;
-let took_ms = took.as_millis() as u64;
+        let took_ms = took.as_millis() as u64;
         let is_tolerated = record.gap.is_some_and(Gap::is_tolerated);
         let ended = Ended { label, step, outcome, is_tolerated, took_ms, worked_ms, gain: 0.0 };
         self.agenda.learn(ended, None);

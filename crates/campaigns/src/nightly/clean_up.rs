@@ -1,7 +1,10 @@
 //! Removes what a folder of nights no longer needs, and the files of old nights that exceed its limit.
 
+use super::{
+    records::{bugs::Bugs, nights::disk_limit, results::Results},
+    triage::searches,
+};
 use std::path::Path;
-use super::{records::{bugs::Bugs, nights::disk_limit, results::Results}, triage::searches};
 
 /// Makes room for a nightly run. Only its end reports what is still over the limit.
 pub fn before(nights: &Path, bugs: &Bugs, bytes_max: Option<u64>) {

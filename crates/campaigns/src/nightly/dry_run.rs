@@ -1,7 +1,13 @@
 //! `nightly --dry-run`: prints the steps of a new nightly run, and changes no file.
 
+use super::{
+    load,
+    records::{failing_plans::FailingPlans, header::NightHeader, nights::earlier::Earlier},
+    request::Request,
+    scheduling::{agenda::Sources, forecast::Forecast, preparation, rotation::Rotation},
+    settings::matrix::Matrix,
+};
 use crate::{CampaignError, CommandEnd, ledger::SelfTested};
-use super::{load, records::{failing_plans::FailingPlans, header::NightHeader, nights::earlier::Earlier}, request::Request, scheduling::{agenda::Sources, forecast::Forecast, preparation, rotation::Rotation}, settings::matrix::Matrix};
 
 pub fn list(request: &Request<'_>, mut matrix: Matrix) -> Result<CommandEnd, CampaignError> {
     let options = request.options;

@@ -2,11 +2,29 @@
 //!
 //! Each step is in the journal before it runs, so the same command resumes after a reboot.
 
+use super::{
+    clean_up, dry_run, load, migrate,
+    records::{
+        failing_plans::FailingPlans,
+        header::NightHeader,
+        nights::{Nights, earlier::Earlier},
+        results::Results,
+    },
+    request::Request,
+    scheduling::{agenda::Sources, client_tests, known_bugs, night::Night, open_bugs, preparation},
+    settings::{
+        NightlyOptions,
+        matrix::{self, Matrix, ReadPlan},
+    },
+    start,
+    steps::Steps,
+    triage::Triage,
+    views::outputs,
+};
 use crate::{CampaignError, CommandEnd, agenda::Agenda, attempts::Attempts};
 use parking_lot::Mutex;
 use run::interrupt::Interrupt;
 use std::sync::Arc;
-use super::{clean_up, dry_run, load, migrate, records::{failing_plans::FailingPlans, header::NightHeader, nights::{Nights, earlier::Earlier}, results::Results}, request::Request, scheduling::{agenda::Sources, client_tests, known_bugs, night::Night, open_bugs, preparation}, settings::{NightlyOptions, matrix::{self, Matrix, ReadPlan}}, start, steps::Steps, triage::Triage, views::outputs};
 use targets::undo::heal;
 
 /// Runs a night, or resumes the last one.
@@ -57,7 +75,11 @@ fn open(request: &Request<'_>, matrix: Matrix, nights: &Nights) -> Result<Result
 }
 
 /// Returns the agenda of the tests that are left, and notes in the results which cannot run.
-fn plan_tests(request: &Request<'_>, results: &mut Results, interrupt: &Interrupt) -> Result<Agenda, CampaignError> {
+fn plan_tests(
+    request: &Request<'_>,
+    results: &mut Results,
+    interrupt: &Interrupt,
+) -> Result<Agenda, CampaignError> {
     let header = request.with_commands(&results.journal.header);
     client_tests::fit(results, interrupt);
     preparation::arrange(&mut results.matrix, &header, &Earlier::of(&results.past));

@@ -1,7 +1,10 @@
 //! What the fuzz target of journals does with one that `nightly` accepts.
 
+use super::{
+    records::{journal::NightJournal, nights::stored::Stored, results::Results, summarize},
+    views::{annotations, junit, markdown, table},
+};
 use crate::ExitCodes;
-use super::{records::{journal::NightJournal, nights::stored::Stored, results::Results, summarize}, views::{annotations, junit, markdown, table}};
 
 /// Renders every output of a journal, then appends to it and reads it again.
 pub fn summarize_and_resume(bytes: &[u8]) {

@@ -1,12 +1,25 @@
 //! The same runs give the same result in memory, through the files of shards, and through nightly
 //! journals that were interrupted, resumed and merged.
 
-use crate::{CommandEnd, ExitCodes, ledger::{Ledger, Record, RunOutcome, Scope, StepReason, Tally, tests::record}, markdown_text::tests::seeded, seed_shards::{SeedRecord, merge::joined}};
+use super::{
+    merge::rows,
+    records::{
+        header::NightHeader,
+        journal::NightJournal,
+        summary::tests::{row, summary},
+    },
+    settings::{NightSettings, matrix::Matrix},
+};
+use crate::{
+    CommandEnd, ExitCodes,
+    ledger::{Ledger, Record, RunOutcome, Scope, StepReason, Tally, tests::record},
+    markdown_text::tests::seeded,
+    seed_shards::{SeedRecord, merge::joined},
+};
 use findings::{Finding, Kind};
 use histories::Shard;
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::{fmt::Debug, path::Path};
-use super::{merge::rows, records::{header::NightHeader, journal::NightJournal, summary::tests::{row, summary}}, settings::{NightSettings, matrix::Matrix}};
 
 #[derive(Debug, Clone)]
 struct Run {

@@ -3,9 +3,21 @@
 //! Records may be old, behind their nights or lost. What is returned is current, so that no other
 //! code has to know.
 
+use super::{
+    migrate,
+    records::{
+        folders,
+        nights::{
+            bug_store::BugStore,
+            directories,
+            past::{PastNight, RECENT_NIGHTS},
+            stored::Stored,
+        },
+        summary::{self, Summary},
+    },
+};
 use crate::{CampaignError, known::KnownIssue};
 use std::path::{Path, PathBuf};
-use super::{migrate, records::{folders, nights::{bug_store::BugStore, directories, past::{PastNight, RECENT_NIGHTS}, stored::Stored}, summary::{self, Summary}}};
 
 /// Returns the recent nights and the records of bugs.
 pub fn stored(folder: &Path) -> Result<Stored, CampaignError> {
@@ -39,7 +51,8 @@ fn foreign_directories(folder: &Path) -> Vec<String> {
             && path.join(summary::FILE).exists()
             && Summary::read(path).is_none()
     };
-    let sentence = |path: PathBuf| format!("skipped {}, which is no nightly run", folders::name_of(&path));
+    let sentence =
+        |path: PathBuf| format!("skipped {}, which is no nightly run", folders::name_of(&path));
     let recent = directories(folder).take(RECENT_NIGHTS);
     let mut all: Vec<_> = recent.filter(is_foreign).map(sentence).collect();
     all.sort();

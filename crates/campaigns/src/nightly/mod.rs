@@ -39,5 +39,5 @@ mod views;
 pub use flow::run;
 pub use merge::{MergeOptions, merge_shards};
 pub use migrate::has_old_secrets;
-pub use views::page::{is_artifact, night_at, page_of, write_page};
 pub use settings::{ChosenSettings, GivenTarget, NightSettings, NightlyOptions, Span, matrix};
+pub use views::page::{is_artifact, night_at, page_of, write_page};

@@ -1,9 +1,19 @@
 //! [`Request`]: the options of a nightly run once they have been accepted, and what follows from them
 //! before any file is created.
 
+use super::{
+    records::header::NightHeader,
+    scheduling::triage_queue,
+    settings::{
+        NightlyOptions,
+        matrix::{self, Matrix, ReadPlan},
+        named_files::NamedFiles,
+        targets::Targets,
+        unused_flags,
+    },
+};
 use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
 use std::collections::BTreeSet;
-use super::{records::header::NightHeader, scheduling::triage_queue, settings::{NightlyOptions, matrix::{self, Matrix, ReadPlan}, named_files::NamedFiles, targets::Targets, unused_flags}};
 
 /// A nightly run as the user has asked for it. A resumed one has the seed of its journal instead.
 pub struct Request<'a> {
@@ -15,7 +25,10 @@ pub struct Request<'a> {
 
 impl<'a> Request<'a> {
     /// Rejects options that cannot be run. Returns the request and its tests.
-    pub fn accept(options: &'a NightlyOptions, read: ReadPlan<'a>) -> Result<(Self, Matrix), CampaignError> {
+    pub fn accept(
+        options: &'a NightlyOptions,
+        read: ReadPlan<'a>,
+    ) -> Result<(Self, Matrix), CampaignError> {
         let seed = options.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
         NamedFiles::of(&options.settings)?;
         reject_unused_baseline(options)?;

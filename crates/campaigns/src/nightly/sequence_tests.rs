@@ -1,15 +1,41 @@
 //! Sequences of nights with kills, changes of build, lost shards and undecided runs. The runs are
 //! made up, and all that begins, resumes, records and merges a night is real.
 
-use crate::{CampaignError, CommandEnd, ExitCodes, agenda::{Group, Series, Test}, ledger::{Builds, Record, Role, RunOutcome, Step, builds::tests::tikv, tests::record}, markdown_text::tests::seeded};
+use super::{
+    MergeOptions, load,
+    merge::{merged, shards::ShardNight},
+    records::{
+        clock,
+        folders::{self, JOURNAL},
+        header::NightHeader,
+        journal::NightJournal,
+        nights::{Nights, all_in},
+        results::Results,
+        summary::Summary,
+    },
+    scheduling::agenda_tests::agenda,
+    settings::{NightSettings, NightlyOptions, matrix::Matrix},
+    start,
+    steps::{evidence::Evidence, recorder, self_test_try::SelfTest},
+    views::outputs,
+};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    agenda::{Group, Series, Test},
+    ledger::{Builds, Record, Role, RunOutcome, Step, builds::tests::tikv, tests::record},
+    markdown_text::tests::seeded,
+};
 use findings::{Finding, Kind};
 use histories::Shard;
 use judge::{KeysListed, Verdict};
 use plan::{Plan, config::Config};
 use proptest::{collection::vec, option::weighted, prelude::*, sample::select};
 use run_directory::RunDirectory;
-use std::{cell::RefCell, fs, path::{Path, PathBuf}};
-use super::{MergeOptions, load, merge::{merged, shards::ShardNight}, records::{clock, folders::{self, JOURNAL}, header::NightHeader, journal::NightJournal, nights::{Nights, all_in}, results::Results, summary::Summary}, scheduling::agenda_tests::agenda, settings::{NightSettings, NightlyOptions, matrix::Matrix}, start, steps::{evidence::Evidence, recorder, self_test_try::SelfTest}, views::outputs};
+use std::{
+    cell::RefCell,
+    fs,
+    path::{Path, PathBuf},
+};
 
 const CODES: ExitCodes = ExitCodes::EXAMPLE;
 const TARGET: &str = "embedded";
@@ -161,8 +187,10 @@ impl World {
             (Nights::open(&args.out).expect("opened"), vec![tikv(TARGET, build)]);
         let stored = load::stored(&args.out).expect("readable");
         let mut results =
-            start::begin(&args, &nights, NightHeader::of_options(&args, 7), stored, || Ok(Builds::of(&builds)))
-                .expect("begun");
+            start::begin(&args, &nights, NightHeader::of_options(&args, 7), stored, || {
+                Ok(Builds::of(&builds))
+            })
+            .expect("begun");
         results.matrix = matrix();
         results.matrix.keep(shard);
         if let Some(it) = SelfTest::next(&results.journal.header, &results.journal.rows) {

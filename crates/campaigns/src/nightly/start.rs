@@ -1,8 +1,25 @@
 //! Begins a nightly run, or resumes the last one if it was interrupted and had tonight's settings,
 //! files and builds.
 
-use crate::{CampaignError, ledger::{Builds, Program, RunOutcome}};
-use super::{load, migrate::resumption, records::{failing_plans::FailingPlans, folders::shown, header::NightHeader, journal::NightJournal, nights::{Nights, stored::Stored}, results::Results}, settings::{NightlyOptions, named_files::NamedFiles}, steps::leftovers, views::outputs};
+use super::{
+    load,
+    migrate::resumption,
+    records::{
+        failing_plans::FailingPlans,
+        folders::shown,
+        header::NightHeader,
+        journal::NightJournal,
+        nights::{Nights, stored::Stored},
+        results::Results,
+    },
+    settings::{NightlyOptions, named_files::NamedFiles},
+    steps::leftovers,
+    views::outputs,
+};
+use crate::{
+    CampaignError,
+    ledger::{Builds, Program, RunOutcome},
+};
 use text::words::counted;
 
 /// Returns the results so far. A new nightly run gets `header`. `tonight` returns the builds that its
@@ -163,8 +180,11 @@ fn abandoned(results: &Results, why: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{Build, Record}, nightly::{records::bugs::tests::passed, settings::NightSettings}};
     use super::*;
+    use crate::{
+        ledger::{Build, Record},
+        nightly::{records::bugs::tests::passed, settings::NightSettings},
+    };
 
     #[test]
     fn runs_with_other_settings_or_with_a_clients_libraries_are_not_resumed() {

@@ -17,13 +17,17 @@
 //! If earlier rounds ran before a step's plan, its hash ends with `+` and a hash of theirs.
 //! [`crate::journal`] reads and writes the lines.
 
-use crate::{CampaignError, attempts::{Sought, sought::Focus}, journal::{Contents, Format, Journal}};
+use super::{clue::Clue, migrate, odds::Counts};
+use crate::{
+    CampaignError,
+    attempts::{Sought, sought::Focus},
+    journal::{Contents, Format, Journal},
+};
 use findings::Failure;
 use plan::{Plan, migrate::OldText};
 use run_directory::plain_file::{self, JOURNAL_BYTES_MAX, PLAN_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, marker::PhantomData, path::Path};
-use super::{clue::Clue, migrate, odds::Counts};
 
 pub const FORMAT: Format<Head, ShrinkStep> = Format {
     name: "jepsen-tikv shrink journal",

@@ -1,10 +1,10 @@
 //! Converts the headers of earlier versions of the shrink journal. In version 2, `wanted` has classes of
 //! anomalies instead of a failure.
 
+use super::journal::Head;
 use crate::attempts::Sought;
 use findings::{Failure, Finding, Kind};
 use serde::{Deserialize, Deserializer, de::Error};
-use super::journal::Head;
 
 /// The field `wanted` of version 2. Its kinds of keys and its names are not needed.
 #[derive(Deserialize)]

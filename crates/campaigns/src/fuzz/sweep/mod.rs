@@ -21,8 +21,8 @@ mod summary;
 mod tests;
 
 pub(crate) use planned::{Impossible, Sweep};
-pub use probes::probe_names;
 pub(super) use probes::FIRST_PASS;
+pub use probes::probe_names;
 pub(super) use rounds::NAME as ROUNDS;
 pub(super) use summary::Summary;
 

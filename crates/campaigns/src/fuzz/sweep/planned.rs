@@ -20,13 +20,13 @@ const FIRST_LATER: u64 = FIRST_PASS.len() as u64;
 #[derive(Debug, Clone)]
 pub struct Sweep {
     pub(super) seed: u64,
-    pub(super) space: Space,
+    pub(in crate::fuzz) space: Space,
     /// The name of the target, which ends each label unless it is empty.
     target: String,
     /// The probes that the user has named; none for the default ones.
-    pub(super) names: Vec<String>,
+    pub(in crate::fuzz) names: Vec<String>,
     /// The number of steps after which it ends.
-    pub(super) steps_max: usize,
+    pub(in crate::fuzz) steps_max: usize,
     /// How its plans are run, if the user has chosen that.
     pub execution: Option<Execution>,
     /// True if plans without episodes end at their first violation.

@@ -4,10 +4,13 @@
 //! start, and the impossible ones. Which probes are possible depends on a machine's privileges and
 //! programs, so the local matrix only stands in for shards without a summary.
 
-use crate::{ledger::{Skip, Skipped}, nightly::{records::summary::Summary, settings::matrix::Matrix}};
+use super::shards::ShardNight;
+use crate::{
+    ledger::{Skip, Skipped},
+    nightly::{records::summary::Summary, settings::matrix::Matrix},
+};
 use histories::Shard;
 use std::collections::BTreeSet;
-use super::shards::ShardNight;
 
 /// Returns what the shards left out, in place of the matrix's impossible runs. The matrix must
 /// still be in the seed's order.
@@ -44,9 +47,14 @@ fn of(
 
 #[cfg(test)]
 mod tests {
-    use crate::{agenda::Test, fuzz::Impossible, ledger::{Role, Step}, nightly::records::summary::tests::summary};
-    use plan::{Plan, config::Config};
     use super::*;
+    use crate::{
+        agenda::Test,
+        fuzz::Impossible,
+        ledger::{Role, Step},
+        nightly::records::summary::tests::summary,
+    };
+    use plan::{Plan, config::Config};
 
     /// A sweep of the probes a to f, on a machine that can run some of them.
     fn sweep(possible: &str) -> Matrix {

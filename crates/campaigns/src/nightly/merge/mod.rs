@@ -10,13 +10,35 @@
 pub mod left_out;
 pub mod shards;
 
-use crate::{CampaignError, CommandEnd, ExitCodes, coverage::CoverageMap, ledger::{Record, Role, RunOutcome, StepReason}, merged_shards, seed_shards::{self, SeedRecord}};
+use super::{
+    clean_up, load,
+    records::{
+        bugs::Observation,
+        clock,
+        failing_plans::FailingPlans,
+        folders::{self, JOURNAL, name_of},
+        header::NightHeader,
+        journal::NightJournal,
+        nights::{Nights, bug_store::BugStore, earlier::Earlier},
+        results::Results,
+    },
+    settings::matrix::{self, Matrix, ReadPlan},
+    steps::{leftovers, retention::Retention},
+    triage::searches,
+    views::outputs,
+};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    coverage::CoverageMap,
+    ledger::{Record, Role, RunOutcome, StepReason},
+    merged_shards,
+    seed_shards::{self, SeedRecord},
+};
 use histories::Shard;
 use jiff::Timestamp;
 use run_directory::{latest::follow, plain_file};
 use shards::{Excluded, ShardNight, Shards};
 use std::path::{Path, PathBuf};
-use super::{clean_up, load, records::{bugs::Observation, clock, failing_plans::FailingPlans, folders::{self, JOURNAL, name_of}, header::NightHeader, journal::NightJournal, nights::{Nights, bug_store::BugStore, earlier::Earlier}, results::Results}, settings::matrix::{self, Matrix, ReadPlan}, steps::{leftovers, retention::Retention}, triage::searches, views::outputs};
 use text::complain;
 
 /// The options of a merge.

@@ -3,7 +3,18 @@
 //! A shard's folder still has its last result if its job did not start, and another machine may
 //! have had other builds. Such a shard does not count, so it is missing.
 
-use crate::{CampaignError, ledger::{Builds, RunOutcome}, merged_shards, nightly::{records::{folders, journal::NightJournal, migrate, nights::past::PastNight, rows::clock_ms, summary::Summary}, settings::NightSettings}};
+use crate::{
+    CampaignError,
+    ledger::{Builds, RunOutcome},
+    merged_shards,
+    nightly::{
+        records::{
+            folders, journal::NightJournal, migrate, nights::past::PastNight, rows::clock_ms,
+            summary::Summary,
+        },
+        settings::NightSettings,
+    },
+};
 use jiff::{SignedDuration, Timestamp};
 use std::path::{Path, PathBuf};
 

@@ -1,5 +1,14 @@
-use crate::{ledger::{RunOutcome, builds::tests::tikv}, nightly::{records::{bugs::tests::failed, summary::{Summary, tests::row}}, settings::NightSettings}};
 use super::*;
+use crate::{
+    ledger::{RunOutcome, builds::tests::tikv},
+    nightly::{
+        records::{
+            bugs::tests::failed,
+            summary::{Summary, tests::row},
+        },
+        settings::NightSettings,
+    },
+};
 use tempfile::TempDir;
 
 const NOW: &str = "2027-01-09T04:00:00Z";

@@ -1,11 +1,25 @@
 //! Makes records of the bugs that only summaries have: those of earlier releases, and those whose
 //! files were lost. A bug keeps the key that the last summary which lists it gave it.
 
-use crate::{ledger::{Found, Record, RunOutcome}, nightly::records::{bugs::{Bug, BugView, Bugs, Observation, Shown}, failing_plans::FailingPlans, folders, migrate::{AGAIN, complete_bug}, nights::{earlier::Earlier, past::PastNight}, summarize, summary::Summary}};
+use super::{
+    add_earlier_builds,
+    reproducers::{add_case, add_listed},
+};
+use crate::{
+    ledger::{Found, Record, RunOutcome},
+    nightly::records::{
+        bugs::{Bug, BugView, Bugs, Observation, Shown},
+        failing_plans::FailingPlans,
+        folders,
+        migrate::{AGAIN, complete_bug},
+        nights::{earlier::Earlier, past::PastNight},
+        summarize,
+        summary::Summary,
+    },
+};
 use findings::Kind;
 use run_directory::file_name;
 use std::{collections::BTreeSet, path::Path, sync::Arc};
-use super::{add_earlier_builds, reproducers::{add_case, add_listed}};
 
 /// Adds the missing records, and counts the nights that no summary with bugs has counted.
 pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {

@@ -1,6 +1,9 @@
 //! Tells the records of earlier releases, and restored ones, which builds came before their bugs.
 
-use crate::nightly::records::{bugs::{Bugs, KnownBuilds, TestedBuild, distinct_builds}, nights::past::PastNight};
+use crate::nightly::records::{
+    bugs::{Bugs, KnownBuilds, TestedBuild, distinct_builds},
+    nights::past::PastNight,
+};
 use std::cell::LazyCell;
 
 /// A record does not say when each of its builds first showed the bug, so all nights before the last

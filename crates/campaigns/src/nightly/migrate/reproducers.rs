@@ -1,7 +1,18 @@
 //! Finds the reproducer of a bug that has no record: in the case of an earlier release, among the
 //! saved plans, or in a journal.
 
-use crate::{earlier_rounds::{EarlierRounds, SMALLEST_PLAN}, nightly::records::{bugs::{Bug, BugView, Reproduced, Reproducer, Search, StoredPlan, stem}, failing_plans::FailingPlans, folders::{self, JOURNAL}, journal::NightJournal, nights::past::PastNight}, shrink::Wanted, statistics::Runs};
+use crate::{
+    earlier_rounds::{EarlierRounds, SMALLEST_PLAN},
+    nightly::records::{
+        bugs::{Bug, BugView, Reproduced, Reproducer, Search, StoredPlan, stem},
+        failing_plans::FailingPlans,
+        folders::{self, JOURNAL},
+        journal::NightJournal,
+        nights::past::PastNight,
+    },
+    shrink::Wanted,
+    statistics::Runs,
+};
 use plan::Plan;
 use run_directory::plain_file::{self, SMALL_BYTES_MAX};
 use serde::Deserialize;

@@ -1,6 +1,9 @@
 //! Decides whether this release can resume a nightly run that an earlier one has begun.
 
-use crate::{ledger::{Builds, Program}, nightly::{records::journal::NightJournal, settings::NightSettings}};
+use crate::{
+    ledger::{Builds, Program},
+    nightly::{records::journal::NightJournal, settings::NightSettings},
+};
 
 /// Returns the user's settings as they are compared with the stored ones. A release that had no
 /// sweep began a matrix, and the nightly run goes on with that.

@@ -1,6 +1,10 @@
 //! Removes the credentials and the arguments of commands that earlier releases stored.
 
-use crate::{CampaignError, nightly::records::{failing_plans::FailingPlans, summary}, old_secrets::OldSecrets};
+use crate::{
+    CampaignError,
+    nightly::records::{failing_plans::FailingPlans, summary},
+    old_secrets::OldSecrets,
+};
 use run_directory::plain_file::{self, PLAN_BYTES_MAX, VERDICT_BYTES_MAX};
 use serde_json::Value;
 use std::{fs, path::Path};
@@ -33,9 +37,15 @@ pub fn hide_in_saved_plans(plans: &FailingPlans) -> Result<(), CampaignError> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{labels::label_part, nightly::{records::{header::NightHeader, journal::NightJournal}, settings::{NightSettings, flag_text::label}}};
-    use serde_json::json;
     use super::*;
+    use crate::{
+        labels::label_part,
+        nightly::{
+            records::{header::NightHeader, journal::NightJournal},
+            settings::{NightSettings, flag_text::label},
+        },
+    };
+    use serde_json::json;
 
     #[test]
     fn an_old_journal_and_its_saved_plan_get_the_label_of_today() {

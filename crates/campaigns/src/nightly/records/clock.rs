@@ -1,6 +1,5 @@
 //! The dates in the files of nightly runs. Tests can advance them.
 
-
 #[expect(clippy::disallowed_methods, reason = "a night has a date")]
 pub fn now() -> jiff::Timestamp {
     let now = jiff::Timestamp::now();

@@ -6,10 +6,19 @@
 //! Otherwise a failure of every night would fill the nights. Crashes have names of their own, so
 //! that a crash of the tester, or a full disk, is no reason to leave out a broken promise.
 
-use crate::{CampaignError, ledger::{Record, RunOutcome}};
-use run_directory::{file_name, plain_file::{self, PLAN_BYTES_MAX}};
+use crate::{
+    CampaignError,
+    ledger::{Record, RunOutcome},
+};
+use run_directory::{
+    file_name,
+    plain_file::{self, PLAN_BYTES_MAX},
+};
 use serde_json::Value;
-use std::{collections::BTreeSet, path::{Path, PathBuf}};
+use std::{
+    collections::BTreeSet,
+    path::{Path, PathBuf},
+};
 
 /// The prefix of the plans' names whose run was a crash.
 const CRASH: &str = "crash.";

@@ -5,8 +5,15 @@
 //! directory is created, deleted or copied.
 
 use crate::CampaignError;
-use run_directory::{file_name, plain_file::{self, Fresh, VERDICT_BYTES_MAX}, write_whole};
-use std::{fs, io, path::{Component, Path, PathBuf}};
+use run_directory::{
+    file_name,
+    plain_file::{self, Fresh, VERDICT_BYTES_MAX},
+    write_whole,
+};
+use std::{
+    fs, io,
+    path::{Component, Path, PathBuf},
+};
 
 /// The name of a night's journal.
 pub const JOURNAL: &str = "journal.jsonl";

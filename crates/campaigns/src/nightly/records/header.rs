@@ -1,10 +1,13 @@
 //! [`NightHeader`]: the first line of a nightly run's [journal](super::journal).
 
-use crate::{ledger::{Policy, Tolerated}, nightly::settings::{NightSettings, NightlyOptions, named_files::NamedFiles}};
+use super::clock;
+use crate::{
+    ledger::{Policy, Tolerated},
+    nightly::settings::{NightSettings, NightlyOptions, named_files::NamedFiles},
+};
 use histories::Shard;
 use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
-use super::clock;
 
 pub const FORMAT_NAME: &str = "jepsen-tikv night";
 pub const FORMAT_VERSION: u32 = 1;

@@ -10,11 +10,26 @@
 //! of a bug ends with `{"triaged":RESULT}` ([`Triaged`]). The header
 //! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
-use crate::{CampaignError, journal::{Contents, Format, Journal}, ledger::{Builds, Record, RunOutcome}};
+use super::{
+    bugs::{Observation, Triaged},
+    clock,
+    header::{self, NightHeader},
+    migrate,
+    rows::clock_ms,
+};
+use crate::{
+    CampaignError,
+    journal::{Contents, Format, Journal},
+    ledger::{Builds, Record, RunOutcome},
+};
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
-use std::{collections::{BTreeMap, BTreeSet}, fs::File, marker::PhantomData, path::Path};
-use super::{bugs::{Observation, Triaged}, clock, header::{self, NightHeader}, migrate, rows::clock_ms};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs::File,
+    marker::PhantomData,
+    path::Path,
+};
 
 pub const FORMAT: Format<NightHeader, Line> = Format {
     name: header::FORMAT_NAME,
@@ -98,7 +113,12 @@ impl NightJournal {
         Ok(Self {
             file: Journal::at(path, &header)?,
             header,
-rows: Vec::new(), interrupted: BTreeSet::new(), open: BTreeMap::new(), triaged: Vec::new(), triages: 0, over: None,
+            rows: Vec::new(),
+            interrupted: BTreeSet::new(),
+            open: BTreeMap::new(),
+            triaged: Vec::new(),
+            triages: 0,
+            over: None,
         })
     }
 
@@ -118,7 +138,7 @@ rows: Vec::new(), interrupted: BTreeSet::new(), open: BTreeMap::new(), triaged: 
             Line::Triaged(mut result) => {
                 self.interrupted.remove(&result.label);
                 result.seconds = clamped(result.seconds);
-result.ended_after_s = clamped(result.ended_after_s);
+                result.ended_after_s = clamped(result.ended_after_s);
                 self.triages += 1;
                 result.number = self.triages;
                 self.triaged.retain(|own| own.label != result.label);
@@ -130,7 +150,7 @@ result.ended_after_s = clamped(result.ended_after_s);
 
     fn completed(&self, mut row: Record) -> Record {
         row.seconds = clamped(row.seconds);
-row.ended_after_s = row.ended_after_s.map(clamped);
+        row.ended_after_s = row.ended_after_s.map(clamped);
         migrate::complete_row(&mut row, &self.header.settings);
         row
     }
@@ -202,8 +222,11 @@ fn cannot_write(path: &Path, error: std::io::Error) -> CampaignError {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{RunOutcome, StepReason}, nightly::{records::summary, settings::NightSettings}};
     use super::*;
+    use crate::{
+        ledger::{RunOutcome, StepReason},
+        nightly::{records::summary, settings::NightSettings},
+    };
 
     fn row(label: &str) -> Record {
         let row = summary::tests::row(label, StepReason::Matrix, RunOutcome::Valid, Some(0));

@@ -1,9 +1,14 @@
 //! Leads from a bug that tonight has not shown to its files: the archives of earlier nights, and its
 //! saved plan, which is all that a CI cache has.
 
+use super::{
+    bugs::{BugView, Links},
+    failing_plans::{FailingPlan, FailingPlans},
+    folders,
+    rows::replay,
+};
 use crate::ledger::Record;
 use std::path::{Path, PathBuf};
-use super::{bugs::{BugView, Links}, failing_plans::{FailingPlan, FailingPlans}, folders, rows::replay};
 
 impl BugView {
     /// Looks for its files in the folder of nights. `rows` are tonight's runs.

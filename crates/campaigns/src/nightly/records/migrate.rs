@@ -1,8 +1,12 @@
 //! Converts the rows, settings and records of earlier releases as they are read. Only the `migrate`
 //! modules parse labels.
 
-use crate::{ledger::{Record, Role, RunOutcome, Step, StepReason}, nightly::settings::{NightSettings, flag_text::label}, old_secrets::OldSecrets};
 use super::bugs::Bug;
+use crate::{
+    ledger::{Record, Role, RunOutcome, Step, StepReason},
+    nightly::settings::{NightSettings, flag_text::label},
+    old_secrets::OldSecrets,
+};
 
 /// The start of the label of a saved plan's run.
 pub const AGAIN: &str = "again.";
@@ -66,9 +70,13 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
             Step::new(role, part(1))
         }
         StepReason::Matrix => {
-            let own = settings.targets.iter().position(|target| label(&[("target", target)]) == part(2));
+            let own =
+                settings.targets.iter().position(|target| label(&[("target", target)]) == part(2));
             let values = parts.iter().copied().map(Into::into).collect();
-            Step::new(Role::Cell { values }, &own.map_or_default(|number| settings.target_name(number)))
+            Step::new(
+                Role::Cell { values },
+                &own.map_or_default(|number| settings.target_name(number)),
+            )
         }
         StepReason::Shard | StepReason::Situation | StepReason::NotTested => Role::Missing.into(),
     }

@@ -1,8 +1,12 @@
 //! [`Results`]: what a nightly run has found so far, and what the earlier ones have left.
 
+use super::{
+    folders::name_of,
+    journal::NightJournal,
+    nights::{bug_store::BugStore, past::PastNight, stored::Stored},
+};
 use crate::{CampaignError, ExitCodes, ledger::Skipped, nightly::settings::matrix::Matrix};
 use std::path::{Path, PathBuf};
-use super::{folders::name_of, journal::NightJournal, nights::{bug_store::BugStore, past::PastNight, stored::Stored}};
 
 /// All that a summary is made from.
 #[derive(Debug)]
@@ -28,7 +32,17 @@ impl Results {
         let Stored { mut past, store, notes } = stored;
         past.retain(|night| night.name < name_of(&folder));
         let matrix = Matrix::default();
-        Self { folder, journal, matrix, skipped: Vec::new(), past, store, notes, crowding: None, codes }
+        Self {
+            folder,
+            journal,
+            matrix,
+            skipped: Vec::new(),
+            past,
+            store,
+            notes,
+            crowding: None,
+            codes,
+        }
     }
 
     /// Returns the folder of all nights.
@@ -43,5 +57,4 @@ impl Results {
         }
         self.store.save()
     }
-
 }

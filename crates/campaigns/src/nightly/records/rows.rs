@@ -1,10 +1,13 @@
 //! What a nightly run adds to the [`Record`] of a run: its command, and how its process ended.
 
-use crate::{agenda::{Ended, Test}, ledger::{Found, Record, Role, RunOutcome, actions_of}};
+use super::folders;
+use crate::{
+    agenda::{Ended, Test},
+    ledger::{Found, Record, Role, RunOutcome, actions_of},
+};
 use plan::{Plan, config::hidden_words};
 use run_directory::RunDirectory;
 use std::path::Path;
-use super::folders;
 use text::shell::shell_command;
 
 /// The number of new combinations that are worth half as much as a failure.

@@ -43,8 +43,8 @@ pub fn believed(mut row: Record, is_trusted: bool) -> Record {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::StepReason, nightly::records::summary};
     use super::*;
+    use crate::{ledger::StepReason, nightly::records::summary};
 
     #[test]
     fn without_trust_nothing_is_valid_and_nothing_else_changes() {

@@ -1,9 +1,31 @@
 //! Lists what a nightly run has to run, for the [`Agenda`]: declared fixes, earlier failures, known
 //! issues, and the matrix with its rounds.
 
-use crate::{CampaignError, agenda::{Agenda, Cut, Limit, Test, Tests}, attempts::{OtherSettings, on_build}, ledger::{Record, Role, Skip, Skipped, Step}, nightly::{records::{bugs::{Bug, Bugs}, failing_plans::{FailingPlan, FailingPlans}, header::NightHeader, nights::{earlier::Earlier, past::PastNight}}, settings::{Origin, matrix::{self, Matrix, ReadPlan}, swept, targets::Targets}}};
-use plan::{Plan, config::{ServerSetting, TargetConfig}};
 use super::known_bugs;
+use crate::{
+    CampaignError,
+    agenda::{Agenda, Cut, Limit, Test, Tests},
+    attempts::{OtherSettings, on_build},
+    ledger::{Record, Role, Skip, Skipped, Step},
+    nightly::{
+        records::{
+            bugs::{Bug, Bugs},
+            failing_plans::{FailingPlan, FailingPlans},
+            header::NightHeader,
+            nights::{earlier::Earlier, past::PastNight},
+        },
+        settings::{
+            Origin,
+            matrix::{self, Matrix, ReadPlan},
+            swept,
+            targets::Targets,
+        },
+    },
+};
+use plan::{
+    Plan,
+    config::{ServerSetting, TargetConfig},
+};
 
 /// The shortest limit that repeats the registry's bugs of clients. They say nothing about TiKV.
 const REGISTRY_FROM_MS: u64 = 3_600_000;

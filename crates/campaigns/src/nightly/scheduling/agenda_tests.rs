@@ -1,9 +1,33 @@
 //! Whole nightly runs on binaries, with estimated times instead of clusters.
 
-use crate::{agenda::{Agenda, ROUND_MS_MIN, Share}, fuzz::fixtures, ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning}, nightly::{load, records::{failing_plans::FailingPlans, header::NightHeader, nights::{earlier::Earlier, past::PastNight}, rows::clock_ms, summary::tests::{HOSTILE, assert_shows_everything, row, summary}}, settings::{NightSettings, Span, matrix::{Matrix, ReadPlan}, swept, targets::Targets}, views::{junit, markdown, table}}};
-use plan::{Plan, config::{BinariesConfig, Config}};
-use std::{collections::BTreeSet, path::Path};
 use super::{agenda::Sources, forecast::Forecast};
+use crate::{
+    agenda::{Agenda, ROUND_MS_MIN, Share},
+    fuzz::fixtures,
+    ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning},
+    nightly::{
+        load,
+        records::{
+            failing_plans::FailingPlans,
+            header::NightHeader,
+            nights::{earlier::Earlier, past::PastNight},
+            rows::clock_ms,
+            summary::tests::{HOSTILE, assert_shows_everything, row, summary},
+        },
+        settings::{
+            NightSettings, Span,
+            matrix::{Matrix, ReadPlan},
+            swept,
+            targets::Targets,
+        },
+        views::{junit, markdown, table},
+    },
+};
+use plan::{
+    Plan,
+    config::{BinariesConfig, Config},
+};
+use std::{collections::BTreeSet, path::Path};
 
 pub fn read(_: &[String]) -> Result<Plan, String> {
     Plan::draw(Config {

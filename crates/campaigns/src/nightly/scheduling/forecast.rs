@@ -1,6 +1,16 @@
 //! [`Forecast`]: the steps that a nightly run would take if all of them passed.
 
-use crate::{CampaignError, agenda::{Agenda, Share, Test}, ledger::{Record, Role, RunOutcome, Skip, Skipped}, nightly::{records::{header::NightHeader, rows::clock_ms, summarize::goals}, settings::{NightSettings, matrix::Matrix}, steps::self_test_try::SelfTest, views::markdown}};
+use crate::{
+    CampaignError,
+    agenda::{Agenda, Share, Test},
+    ledger::{Record, Role, RunOutcome, Skip, Skipped},
+    nightly::{
+        records::{header::NightHeader, rows::clock_ms, summarize::goals},
+        settings::{NightSettings, matrix::Matrix},
+        steps::self_test_try::SelfTest,
+        views::markdown,
+    },
+};
 use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
 use text::words::counted;
@@ -140,10 +150,18 @@ fn contents(plan: &Plan) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{known::KnownIssue, ledger::{SelfTestExtent, StepReason}, nightly::{records::{failing_plans::FailingPlans, nights::earlier::Earlier}, scheduling::agenda_tests::{agenda, past}, settings::{Span, matrix::combine}}};
+    use super::*;
+    use crate::{
+        known::KnownIssue,
+        ledger::{SelfTestExtent, StepReason},
+        nightly::{
+            records::{failing_plans::FailingPlans, nights::earlier::Earlier},
+            scheduling::agenda_tests::{agenda, past},
+            settings::{Span, matrix::combine},
+        },
+    };
     use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};
-    use super::*;
 
     fn read(_: &[String]) -> Result<Plan, String> {
         Plan::draw(Config { time_ms: 60_000, ..Config::default() }).map_err(|it| it.to_string())
@@ -182,8 +200,9 @@ mod tests {
 
     #[test]
     fn the_budget_of_a_shard_starts_after_its_self_test() {
-        let rows = [StepReason::SelfTest, StepReason::Matrix]
-            .map(|kind| crate::nightly::records::summary::tests::row("a", kind, RunOutcome::Valid, None));
+        let rows = [StepReason::SelfTest, StepReason::Matrix].map(|kind| {
+            crate::nightly::records::summary::tests::row("a", kind, RunOutcome::Valid, None)
+        });
         for (shard, used_ms) in [("1/1", 25_000), ("1/2", 12_500)] {
             let mut header = NightHeader::now(7, sweep(60));
             header.shard = shard.parse().expect("a shard");

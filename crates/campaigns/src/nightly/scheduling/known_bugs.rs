@@ -2,7 +2,19 @@
 //! proved fixed is no longer excused. The plans of the bugs that upstream has fixed run on builds
 //! that are no releases, because a search may take long to meet their return.
 
-use crate::{agenda::Test, fuzz::Fix, known::{LABEL, Reproducer}, ledger::{Build, Program, Role, Step}, nightly::{records::{bugs::{Bug, Bugs, OnTarget, TestedBuild}, header::NightHeader}, settings::{Origin, matrix::ReadPlan, swept, targets::Targets}}};
+use crate::{
+    agenda::Test,
+    fuzz::Fix,
+    known::{LABEL, Reproducer},
+    ledger::{Build, Program, Role, Step},
+    nightly::{
+        records::{
+            bugs::{Bug, Bugs, OnTarget, TestedBuild},
+            header::NightHeader,
+        },
+        settings::{Origin, matrix::ReadPlan, swept, targets::Targets},
+    },
+};
 use findings::known;
 use plan::config::Config;
 

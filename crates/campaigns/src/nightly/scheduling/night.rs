@@ -4,11 +4,26 @@
 //! tests leave time for the triage of their failures, and get back what that does not use. A failure
 //! does not end the loop. Each step is recorded as it ends, so an interrupted run can be resumed.
 
-use crate::{CampaignError, agenda::{Agenda, Test}, attempts::{Attempt, Attempts, RunResult}, executor::{Campaign, Executor, Task}, ledger::{Ledger, Record}, nightly::{records::{bugs::Triaged, nights::earlier::Earlier, results::Results}, steps::{Due, Steps, recorder, self_test_try::SelfTest}, triage::Triage, views::table}};
+use super::{repeats, triage_queue::TriageQueue};
+use crate::{
+    CampaignError,
+    agenda::{Agenda, Test},
+    attempts::{Attempt, Attempts, RunResult},
+    executor::{Campaign, Executor, Task},
+    ledger::{Ledger, Record},
+    nightly::{
+        records::{bugs::Triaged, nights::earlier::Earlier, results::Results},
+        steps::{Due, Steps, recorder, self_test_try::SelfTest},
+        triage::Triage,
+        views::table,
+    },
+};
 use findings::Finding;
 use parking_lot::Mutex;
-use std::{sync::Arc, time::{Duration, Instant}};
-use super::{repeats, triage_queue::TriageQueue};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use text::progress::Progress;
 
 /// A nightly run in progress.

@@ -1,7 +1,12 @@
 //! What a nightly run owes to the bugs of earlier ones: it does not pass while the saved plan of an
 //! open bug cannot run, or has had no verdict since it failed. Plans that have passed since take turns.
 
-use crate::{ledger::{Record, RunOutcome, Skip, StepReason}, nightly::records::{failing_plans::FailingPlans, folders::shown, nights::earlier::Earlier, results::Results}};
+use crate::{
+    ledger::{Record, RunOutcome, Skip, StepReason},
+    nightly::records::{
+        failing_plans::FailingPlans, folders::shown, nights::earlier::Earlier, results::Results,
+    },
+};
 
 /// Returns a row for each such plan. A nightly run that has failed needs none.
 pub fn untested(results: &Results) -> Vec<Record> {
@@ -43,8 +48,19 @@ pub fn untested(results: &Results) -> Vec<Record> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ExitCodes, ledger::{Gap, Role, Skipped}, nightly::{records::{bugs::Observation, header::NightHeader, journal::NightJournal, nights::stored::Stored, summarize, summary::tests::row}, scheduling::agenda_tests::past, settings::NightSettings}};
     use super::*;
+    use crate::{
+        ExitCodes,
+        ledger::{Gap, Role, Skipped},
+        nightly::{
+            records::{
+                bugs::Observation, header::NightHeader, journal::NightJournal,
+                nights::stored::Stored, summarize, summary::tests::row,
+            },
+            scheduling::agenda_tests::past,
+            settings::NightSettings,
+        },
+    };
 
     /// Returns the exit code of a night whose tests pass. The saved plan `name` was skipped, or else
     /// has the row `tonight`. `before` is its outcome in the last night.

@@ -1,6 +1,14 @@
 //! Prepares the matrix and the agenda for this machine, and tells the user what they have.
 
-use crate::{agenda::Agenda, ledger::Role, nightly::{records::{header::NightHeader, nights::earlier::Earlier}, settings::{NightlyOptions, matrix::Matrix}}, spare_jobs};
+use crate::{
+    agenda::Agenda,
+    ledger::Role,
+    nightly::{
+        records::{header::NightHeader, nights::earlier::Earlier},
+        settings::{NightlyOptions, matrix::Matrix},
+    },
+    spare_jobs,
+};
 use text::words::counted;
 
 /// Keeps this shard's cells, puts those first that earlier runs neglected, and prints their kind.

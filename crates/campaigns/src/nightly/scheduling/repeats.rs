@@ -1,7 +1,12 @@
 //! Notices that rounds only repeat bugs which tonight has shown already. Their time then goes to
 //! triage, and the later rounds leave out those bugs' triggers, so that they can show others. Pure.
 
-use crate::{agenda::Test, ledger::{Record, RunOutcome}, nightly::records::{bugs::Bug, results::Results}, triggers};
+use crate::{
+    agenda::Test,
+    ledger::{Record, RunOutcome},
+    nightly::records::{bugs::Bug, results::Results},
+    triggers,
+};
 
 /// So many rounds in a row must have shown nothing else.
 const ROUNDS_MIN: usize = 2;
@@ -59,8 +64,11 @@ pub fn avoid(test: &mut Test, results: &Results) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{Role, Step}, nightly::records::bugs::tests::failed};
     use super::*;
+    use crate::{
+        ledger::{Role, Step},
+        nightly::records::bugs::tests::failed,
+    };
 
     fn repeat(shown: &[&str]) -> bool {
         let round = |identity: &&str| {

@@ -2,9 +2,20 @@
 //!
 //! It follows the agenda of one run after another, as if no bug were open and every test passed.
 
-use crate::{CampaignError, agenda::{Agenda, Cut, Limit, Tests}, ledger::Role, nightly::{records::{header::NightHeader, nights::{earlier::Earlier, past::PastNight}}, settings::matrix::Matrix}};
-use std::{collections::BTreeSet, fmt};
 use super::forecast::Forecast;
+use crate::{
+    CampaignError,
+    agenda::{Agenda, Cut, Limit, Tests},
+    ledger::Role,
+    nightly::{
+        records::{
+            header::NightHeader,
+            nights::{earlier::Earlier, past::PastNight},
+        },
+        settings::matrix::Matrix,
+    },
+};
+use std::{collections::BTreeSet, fmt};
 use text::words::counted;
 
 /// The nightly runs after which no further probe would run.
@@ -70,8 +81,11 @@ impl fmt::Display for Rotation {
 
 #[cfg(test)]
 mod tests {
-    use crate::nightly::{scheduling::agenda_tests::read, settings::{NightSettings, Span, swept}};
     use super::*;
+    use crate::nightly::{
+        scheduling::agenda_tests::read,
+        settings::{NightSettings, Span, swept},
+    };
 
     fn rotation(minutes: u64, jobs: usize) -> Rotation {
         let settings = NightSettings {

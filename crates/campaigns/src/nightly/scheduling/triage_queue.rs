@@ -1,9 +1,21 @@
 //! The bugs that a nightly run has yet to triage, in their order, and the time that each gets.
 
-use crate::{ledger::{Record, Role, RunOutcome}, nightly::{records::{bugs::{Bug, OnTarget, Search, TestedBuild, Triaged}, folders::name_of, journal::NightJournal, results::Results}, settings::{Origin, targets::Targets}, triage::{Due, searches}}};
+use super::repeats;
+use crate::{
+    ledger::{Record, Role, RunOutcome},
+    nightly::{
+        records::{
+            bugs::{Bug, OnTarget, Search, TestedBuild, Triaged},
+            folders::name_of,
+            journal::NightJournal,
+            results::Results,
+        },
+        settings::{Origin, targets::Targets},
+        triage::{Due, searches},
+    },
+};
 use findings::{Kind, Severity};
 use std::{path::Path, time::Duration};
-use super::repeats;
 
 /// Triage takes a third of the time limit at most, until rounds only repeat their bugs.
 const LIMIT_DIVISOR: u64 = 3;
@@ -60,7 +72,8 @@ struct Waiting {
 impl Waiting {
     /// Returns the targets on which a fix can be proved, or on which a search can go on.
     fn of(bug: &Bug, night: &Path, targets: &Targets) -> Vec<Self> {
-        let can_go_on = |search: &Search| !search.is_over && searches::folder(search, night).is_some();
+        let can_go_on =
+            |search: &Search| !search.is_over && searches::folder(search, night).is_some();
         let is_searching = bug.search.as_ref().is_some_and(can_go_on);
         let config =
             bug.plan().and_then(|stored| stored.parsed().ok()).map(|(plan, _)| plan.config);
@@ -86,7 +99,14 @@ fn rank(due: &Due) -> impl Ord + use<> {
     let is_fix = due.row().is_some_and(|row| matches!(row.step.role, Role::Fix { .. }));
     let is_small = is_fix || found.has_kind(Kind::Episode);
     let worked_ms = due.row().map(worked_ms);
-    (found.is_declared(), !due.is_proof(), due.rows.is_empty(), !is_small, found.severity, worked_ms)
+    (
+        found.is_declared(),
+        !due.is_proof(),
+        due.rows.is_empty(),
+        !is_small,
+        found.severity,
+        worked_ms,
+    )
 }
 
 /// Returns true if a run showed a bug together with one that has had its turn. They may be one bug,
@@ -180,8 +200,11 @@ fn share_ms(left_ms: u64, bugs: usize, least_ms: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{Build, Found, StepReason}, nightly::{records::summary::tests::{results_of, row}}};
     use super::*;
+    use crate::{
+        ledger::{Build, Found, StepReason},
+        nightly::records::summary::tests::{results_of, row},
+    };
 
     #[test]
     fn each_new_bug_is_taken_once_from_the_run_that_showed_it_soonest() {

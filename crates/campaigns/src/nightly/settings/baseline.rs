@@ -1,9 +1,9 @@
 //! Reads the baseline of a nightly run: a build that is thought good, on which each reproducer also runs.
 
+use super::{flag_text::words, matrix::ReadPlan};
 use crate::ledger::{Build, Program};
 use plan::config::{Config, TargetConfig};
 use std::path::Path;
-use super::{flag_text::words, matrix::ReadPlan};
 use targets::preflight::survey::surveyed;
 use text::shell::shell_word;
 

@@ -2,7 +2,6 @@
 
 use crate::{CampaignError, labels::label_part};
 use plan::config::hidden_line;
-use rand::{RngExt, SeedableRng, seq::SliceRandom};
 
 /// Splits a value as a shell does.
 pub fn words(value: &str) -> Result<Vec<String>, CampaignError> {

@@ -1,7 +1,7 @@
 //! The target that flags and variables give, and how it combines with those of the settings file.
 
-use crate::CampaignError;
 use super::flag_text::flag_names;
+use crate::CampaignError;
 use text::shell::shell_command;
 
 /// The target flags of the command.

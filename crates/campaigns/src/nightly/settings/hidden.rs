@@ -3,8 +3,8 @@
 //! A journal's header has the settings without them, and every summary and page is made from that.
 //! Only plans are made from the user's own settings.
 
-use plan::config::{UserCommand, hidden_line};
 use super::NightSettings;
+use plan::config::{UserCommand, hidden_line};
 
 impl NightSettings {
     /// Returns the settings as they may be stored and printed.
@@ -27,6 +27,4 @@ impl NightSettings {
     pub(crate) fn with_commands_of(&self, given: &Self) -> Self {
         Self { sweep: self.sweep, ..given.clone() }
     }
-
 }
-

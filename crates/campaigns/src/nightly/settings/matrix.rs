@@ -8,13 +8,27 @@
 //! still fail or reach something new. Pure: the same input gives the same order and the same seeds
 //! of runs.
 
-use crate::{CampaignError, agenda::{Group, Series, Test}, fuzz::{Impossible, is_upgrade}, ledger::{Role, Skip, Skipped, Step}};
+use super::{
+    NightSettings,
+    flag_text::{label, words},
+    swept,
+    targets::Targets,
+    unused_flags,
+};
+use crate::{
+    CampaignError,
+    agenda::{Group, Series, Test},
+    fuzz::{Impossible, is_upgrade},
+    ledger::{Role, Skip, Skipped, Step},
+};
 use histories::Shard;
-use plan::{Plan, config::{Config, hidden_line, line_until_private}};
+use plan::{
+    Plan,
+    config::{Config, hidden_line, line_until_private},
+};
 use rand::{RngExt, SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
-use super::{NightSettings, flag_text::{label, words}, swept, targets::Targets, unused_flags};
 
 pub use crate::agenda::cell::{Cell, Choice, Tried};
 
@@ -412,8 +426,8 @@ fn ordered(mut cells: Vec<Cell>, seed: u64, tried: &Tried) -> Vec<Cell> {
 
 #[cfg(test)]
 mod tests {
-    use crate::executor::Work;
     use super::*;
+    use crate::executor::Work;
 
     /// Knows no flags, and a target that refuses wrong clocks.
     fn read(words: &[String]) -> Result<Plan, String> {

@@ -1,11 +1,11 @@
 //! The contents of the files that the settings name, as checksums. Runs add up to one result only
 //! if these were the same. The ledger compares the programs.
 
+use super::{NightSettings, flag_text::words};
 use crate::CampaignError;
 use run_directory::plain_file::{SMALL_BYTES_MAX, read_named};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, path::Path};
-use super::{NightSettings, flag_text::words};
 
 /// The files with the servers' settings.
 const OF_SERVERS: [&str; 2] = ["--tikv-config", "--pd-config"];

@@ -5,13 +5,18 @@
 //! `test` that belong to it (`"playground --version nightly"`). Knows nothing of their use:
 //! [`super::matrix`] does.
 
-use crate::{CampaignError, known::{KnownIssue, track_record}, ledger::{Record, Role, SelfTestExtent}, spare_jobs::JOBS_MAX};
+use super::given_target::GivenTarget;
+use crate::{
+    CampaignError,
+    known::{KnownIssue, track_record},
+    ledger::{Record, Role, SelfTestExtent},
+    spare_jobs::JOBS_MAX,
+};
 use judge::coverage::Sometimes;
 use plan::{Plan, config::times::parse_ms};
 use run_directory::plain_file::read_text;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
-use super::given_target::GivenTarget;
 
 /// The name of the standard test in labels.
 pub const STANDARD_TEST: &str = "standard-test";

@@ -1,9 +1,9 @@
 //! [`NightlyOptions`]: all that the command line and the settings file choose for a nightly run.
 
+use super::NightSettings;
 use crate::ExitCodes;
 use histories::Shard;
 use std::path::PathBuf;
-use super::NightSettings;
 
 /// The options of a night.
 #[derive(Debug)]
@@ -65,5 +65,4 @@ impl NightlyOptions {
             disk_limit: None,
         }
     }
-
 }

@@ -1,7 +1,7 @@
 //! [`Origin`]: the target on which a bug showed, and how a later nightly run recognises it.
 
-use serde::{Deserialize, Serialize};
 use super::NightSettings;
+use serde::{Deserialize, Serialize};
 
 /// A target of some nightly run, among the others of its settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -13,7 +13,8 @@ pub struct Origin {
 impl Origin {
     /// Returns the target of this name, or else the first.
     pub fn named(settings: &NightSettings, name: &str) -> Self {
-        let number = (0..settings.targets.len()).find(|number| settings.target_name(*number) == name);
+        let number =
+            (0..settings.targets.len()).find(|number| settings.target_name(*number) == name);
         Self { targets: settings.targets.clone(), number: number.unwrap_or_default() }
     }
 

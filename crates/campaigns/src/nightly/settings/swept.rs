@@ -1,10 +1,24 @@
 //! The cells of a night that sweeps: the standard test, the tests of clients, and the probes and
 //! rounds of `fuzz`, on each target of the settings.
 
-use crate::{CampaignError, agenda::Test, fuzz::{Fix, FuzzProfile, Impossible, Space, Sweep}, ledger::{Role, Skipped, Step}};
+use super::{
+    NightSettings,
+    flag_text::words,
+    matrix::{Matrix, ReadPlan},
+    night_settings::STANDARD_TEST,
+};
+use crate::{
+    CampaignError,
+    agenda::Test,
+    fuzz::{Fix, FuzzProfile, Impossible, Space, Sweep},
+    ledger::{Role, Skipped, Step},
+};
 use histories::Shard;
-use plan::{Execution, Plan, PlanError, Request, config::{ApiVersion, Config}, stress::Stress};
-use super::{NightSettings, flag_text::words, matrix::{Matrix, ReadPlan}, night_settings::STANDARD_TEST};
+use plan::{
+    Execution, Plan, PlanError, Request,
+    config::{ApiVersion, Config},
+    stress::Stress,
+};
 
 /// The clusters that follow the probes: about five hours of random combinations on one target.
 const RANDOM_CLUSTERS: u64 = 120;
@@ -195,9 +209,9 @@ pub fn space(target: &str, read: ReadPlan<'_>) -> Result<(Space, Execution), Cam
 
 #[cfg(test)]
 mod tests {
+    use super::*;
     use crate::nightly::settings::matrix::Tried;
     use plan::config::{Config, WorkloadName};
-    use super::*;
 
     fn read(_: &[String]) -> Result<Plan, String> {
         Plan::draw(Config::default()).map_err(|error| error.to_string())

@@ -1,9 +1,11 @@
 //! The targets of a nightly run: the builds that a test has on one, and the one on which an earlier
 //! failure is retried.
 
-use crate::{agenda::Test, ledger::Build};
-use plan::config::{Config, DefectSpec, ServerSetting, TargetConfig, UserCommand, flag_values, hidden_line};
 use super::{NightSettings, Origin, flag_text::words, matrix::ReadPlan};
+use crate::{agenda::Test, ledger::Build};
+use plan::config::{
+    Config, DefectSpec, ServerSetting, TargetConfig, UserCommand, flag_values, hidden_line,
+};
 use targets::preflight::survey::surveyed;
 
 /// The targets of the settings that can be read.
@@ -212,8 +214,8 @@ fn programs(target: &TargetConfig) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use plan::{Plan, config::BinariesConfig};
     use super::*;
+    use plan::{Plan, config::BinariesConfig};
 
     fn config(program: &str) -> Config {
         let binaries = BinariesConfig { tikv_server: program.into(), ..BinariesConfig::default() };

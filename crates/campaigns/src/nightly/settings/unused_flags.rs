@@ -1,8 +1,12 @@
 //! Rejects the flags in the settings that no run would use.
 
+use super::{
+    NightSettings,
+    flag_text::{flag_names, words},
+    matrix::{Cell, Matrix, ReadPlan},
+};
 use crate::CampaignError;
 use plan::{config::ApiVersion, options::Untested};
-use super::{NightSettings, flag_text::{flag_names, words}, matrix::{Cell, Matrix, ReadPlan}};
 
 /// The flags of `test` that are no part of a plan.
 const OF_COMMAND: [&str; 3] = ["--config", "--runs-dir", "--tui"];

@@ -3,7 +3,12 @@
 //! In: how a process ended, its output, and its verdict. Out: a [`RunOutcome`] with reasons;
 //! numbers. Starts nothing.
 
-use crate::{CommandEnd, ExitCodes, attempts::children::{ChildEnd, last_line}, ledger::{Measurements, RunOutcome}, self_test::{TaskOutcome, TaskRow}};
+use crate::{
+    CommandEnd, ExitCodes,
+    attempts::children::{ChildEnd, last_line},
+    ledger::{Measurements, RunOutcome},
+    self_test::{TaskOutcome, TaskRow},
+};
 use judge::{RunVerdict, Verdict, measurements::traffic::OutcomeCounts};
 use plan::Plan;
 
@@ -81,10 +86,10 @@ pub fn measure(plan: &Plan, judged: &Verdict, checked: &ChildEnd) -> Measurement
 
 #[cfg(test)]
 mod tests {
-    use cluster_settings::defects::Defect;
-    use crate::self_test::trials;
-    use std::time::Duration;
     use super::*;
+    use crate::self_test::trials;
+    use cluster_settings::defects::Defect;
+    use std::time::Duration;
 
     fn ended(code: Option<i32>) -> ChildEnd {
         ChildEnd { code, took: Duration::from_secs(3), took_too_long: false }

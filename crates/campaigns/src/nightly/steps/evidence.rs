@@ -1,10 +1,20 @@
 //! Keeps what [`Retention`] allows of a run: its plan for the next nights, its files and their archive.
 
-use crate::{CampaignError, bug_report, ledger::{Record, RunOutcome}, nightly::{records::{failing_plans::FailingPlans, folders, journal::NightJournal}, settings::Keep}};
+use super::retention::Retention;
+use crate::{
+    CampaignError, bug_report,
+    ledger::{Record, RunOutcome},
+    nightly::{
+        records::{failing_plans::FailingPlans, folders, journal::NightJournal},
+        settings::Keep,
+    },
+};
 use parking_lot::Mutex;
 use run_directory::{RunDirectory, run_archive};
-use std::{collections::BTreeMap, path::{Path, PathBuf}};
-use super::retention::Retention;
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 /// The files of a nightly run's runs.
 #[derive(Debug)]

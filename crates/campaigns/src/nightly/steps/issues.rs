@@ -1,11 +1,24 @@
 //! The findings that the user's known issues excuse in a nightly run.
 
-use crate::{known::{KnownIssue, mark_own, marked}, ledger::{Role, Step}, nightly::{records::bugs::{Bug, Bugs}, settings::NightSettings}};
+use crate::{
+    known::{KnownIssue, mark_own, marked},
+    ledger::{Role, Step},
+    nightly::{
+        records::bugs::{Bug, Bugs},
+        settings::NightSettings,
+    },
+};
 use findings::{Finding, Kind};
 use judge::Verdict;
 use plan::Plan;
-use run_directory::{plain_file::{self, SMALL_BYTES_MAX}, write_whole};
-use std::{collections::{BTreeMap, BTreeSet}, path::{Path, PathBuf}};
+use run_directory::{
+    plain_file::{self, SMALL_BYTES_MAX},
+    write_whole,
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::{Path, PathBuf},
+};
 
 /// Beside the nights: the identities, one a line, that each `shown-by` of an issue without marks shows.
 const IDENTITIES: &str = "known-issues.json";
@@ -22,7 +35,11 @@ pub struct Issues {
 impl Issues {
     /// The issues of these settings, for the nights in a folder.
     pub fn of(settings: &NightSettings, nights: &Path) -> Self {
-        Self { declared: settings.known_issues.clone(), identities: nights.join(IDENTITIES), of_bugs: BTreeMap::new() }
+        Self {
+            declared: settings.known_issues.clone(),
+            identities: nights.join(IDENTITIES),
+            of_bugs: BTreeMap::new(),
+        }
     }
 
     /// Lets each issue excuse its bug in that bug's triage and reproducer. Shrinking may have removed
@@ -83,9 +100,15 @@ impl Issues {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{RunOutcome, StepReason, tests::{record, record_with_fixes}}, nightly::records::summary::tests::row};
-    use findings::Kind;
     use super::*;
+    use crate::{
+        ledger::{
+            RunOutcome, StepReason,
+            tests::{record, record_with_fixes},
+        },
+        nightly::records::summary::tests::row,
+    };
+    use findings::Kind;
 
     #[test]
     fn a_run_is_known_only_if_it_ended_and_showed_the_same_bug_as_before() {
@@ -162,5 +185,4 @@ mod tests {
             assert_eq!(findings[0].known.is_some(), is_excused, "{step:?} {kind:?}");
         }
     }
-
 }

@@ -1,12 +1,17 @@
 //! What an interrupted or killed nightly run has left: failures without a final row, and the data of
 //! dead clusters. The next nightly run records the former and removes the latter.
 
-use crate::{CampaignError, CommandEnd, ExitCodes, attempts::{Attempt, held::folder}, ledger::{Record, RunOutcome}, nightly::records::{folders, header::NightHeader, results::Results}};
+use super::{evidence::Evidence, issues::Issues, recorder};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    attempts::{Attempt, held::folder},
+    ledger::{Record, RunOutcome},
+    nightly::records::{folders, header::NightHeader, results::Results},
+};
 use judge::{Judging, KeysListed, RunVerdict, Verdict};
 use plan::Plan;
 use run_directory::{RunDirectory, latest};
 use std::{fs, path::Path};
-use super::{evidence::Evidence, issues::Issues, recorder};
 use targets::undo::heal;
 
 /// After a second signal, only a history that takes about a second is checked.

@@ -4,17 +4,32 @@
 //! for the same history, and `verify` confirms its proof. Otherwise the tester itself is at fault,
 //! and the outcome is a crash.
 
-pub mod recorder;
-pub mod self_test_try;
 pub mod classify;
 pub mod evidence;
 pub mod issues;
 pub mod leftovers;
+pub mod recorder;
 pub mod retention;
 pub mod second_check;
+pub mod self_test_try;
 
+use super::{
+    records::{folders, header::NightHeader, results::Results},
+    settings::targets::Targets,
+};
+use crate::{
+    CampaignError, ExitCodes,
+    agenda::Test,
+    attempts::{
+        RunResult,
+        children::{ChildEnd, Children, output_text},
+    },
+    coverage,
+    executor::{Task, Work},
+    ledger::{Build, Program, Record, Role, RunOutcome, SelfTested},
+    self_test,
+};
 use classify::{measure, run_outcome, self_test_outcome};
-use crate::{CampaignError, ExitCodes, agenda::Test, attempts::{RunResult, children::{ChildEnd, Children, output_text}}, coverage, executor::{Task, Work}, ledger::{Build, Program, Record, Role, RunOutcome, SelfTested}, self_test};
 use evidence::Evidence;
 use issues::Issues;
 use judge::{Verdict, coverage::Sometimes};
@@ -24,8 +39,12 @@ use plan::{Plan, config::TargetConfig};
 use run_directory::{RunDirectory, plain_file};
 use second_check::SecondCheck;
 use self_test_try::SelfTest;
-use std::{collections::BTreeSet, io::{BufRead, BufReader}, path::{Path, PathBuf}, time::Duration};
-use super::{records::{folders, header::NightHeader, results::Results}, settings::targets::Targets};
+use std::{
+    collections::BTreeSet,
+    io::{BufRead, BufReader},
+    path::{Path, PathBuf},
+    time::Duration,
+};
 use targets::undo::heal;
 
 /// The time that a run may take beyond that of clients and faults: start, load, heal, count, judge.
@@ -77,7 +96,12 @@ fn is_held(Test { step, cell }: &Test) -> bool {
 }
 
 impl<'a> Steps<'a> {
-    pub fn new(results: &Results, targets: &'a Targets, children: &'a Children, runs_dir: &Path) -> Self {
+    pub fn new(
+        results: &Results,
+        targets: &'a Targets,
+        children: &'a Children,
+        runs_dir: &Path,
+    ) -> Self {
         let header = results.journal.header.clone();
         Self {
             targets,

@@ -3,7 +3,20 @@
 //! Each function appends to the journal, updates the records of bugs where the step is final, and
 //! rewrites the summaries. So whenever the process is killed, its files have all that it had found.
 
-use crate::{CampaignError, ledger::Record, nightly::{records::{bugs::{Observation, Triaged}, failing_plans::FailingPlans, folders, results::Results, trust}, views::outputs}};
+use crate::{
+    CampaignError,
+    ledger::Record,
+    nightly::{
+        records::{
+            bugs::{Observation, Triaged},
+            failing_plans::FailingPlans,
+            folders,
+            results::Results,
+            trust,
+        },
+        views::outputs,
+    },
+};
 
 /// Records that a step begins.
 pub fn begun(results: &mut Results, row: &Record) -> Result<(), CampaignError> {
@@ -50,7 +63,10 @@ pub fn triaged(results: &mut Results, mut result: Triaged) -> Result<Triaged, Ca
 }
 
 /// A declared bug may show in many runs of every night, so only one of their plans is saved.
-fn save_plan_of_declared_bug(results: &Results, row: &Record) -> Result<Option<String>, CampaignError> {
+fn save_plan_of_declared_bug(
+    results: &Results,
+    row: &Record,
+) -> Result<Option<String>, CampaignError> {
     let mut declared = row.findings.iter().filter(|found| found.is_declared());
     if declared.all(|found| results.store.bugs.have_plan_for(found)) {
         return Ok(None);

@@ -3,7 +3,10 @@
 //! There can be any number of rounds, and one bug can fail them all. So only the first rounds that
 //! show something are kept: disk use grows with the distinct findings, and not with the time limit.
 
-use crate::{ledger::{Doubt, Record, Role, RunOutcome}, warnings::EXAMPLES_MAX};
+use crate::{
+    ledger::{Doubt, Record, Role, RunOutcome},
+    warnings::EXAMPLES_MAX,
+};
 use std::collections::BTreeMap;
 
 /// So many rounds keep their files for one failure. Different bugs can look alike.
@@ -68,8 +71,11 @@ impl Retention {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{Found, StepReason, Warning}, nightly::records::summary::tests::row};
     use super::*;
+    use crate::{
+        ledger::{Found, StepReason, Warning},
+        nightly::records::summary::tests::row,
+    };
 
     fn round(outcome: RunOutcome, bug: Option<&str>) -> Record {
         let known = outcome == RunOutcome::Known;

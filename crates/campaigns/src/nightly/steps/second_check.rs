@@ -2,7 +2,10 @@
 //!
 //! The caller executes the two commands. An objection means that the tester itself is at fault.
 
-use crate::{CampaignError, CommandEnd, ExitCodes, attempts::children::{ChildEnd, last_output_line}};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    attempts::children::{ChildEnd, last_output_line},
+};
 use judge::RunVerdict;
 use std::path::Path;
 
@@ -56,8 +59,8 @@ impl SecondCheck<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
     use super::*;
+    use std::time::Duration;
 
     /// The objection to a valid run if the two commands exit with these codes.
     fn objection(check: Option<i32>, verify: Option<i32>, has_proof: bool) -> Option<String> {

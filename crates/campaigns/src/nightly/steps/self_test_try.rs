@@ -1,6 +1,9 @@
 //! [`SelfTest`]: one try of a nightly run's self-test.
 
-use crate::{ledger::{Record, Role, RunOutcome, SelfTestExtent}, nightly::records::{header::NightHeader, trust::is_try}};
+use crate::{
+    ledger::{Record, Role, RunOutcome, SelfTestExtent},
+    nightly::records::{header::NightHeader, trust::is_try},
+};
 use text::shell::shell_command;
 
 /// The self-test needs some luck to catch a defect, so it has a second try.

@@ -1,7 +1,13 @@
 //! Runs a reproducer on the baseline, a build that is thought good, to tell whether its bug is a regression.
 
+use crate::{
+    attempts::{Sought, held::Reuse},
+    ledger::{Build, Program},
+    nightly::records::bugs::OnBaseline,
+    shrink::{Runner, Stop},
+    statistics::{Comparison, FAILURES, Runs},
+};
 use checker::Validity;
-use crate::{attempts::{Sought, held::Reuse}, ledger::{Build, Program}, nightly::records::bugs::OnBaseline, shrink::{Runner, Stop}, statistics::{Comparison, FAILURES, Runs}};
 use plan::{Plan, config::Config};
 use std::time::Duration;
 

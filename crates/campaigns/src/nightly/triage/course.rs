@@ -4,12 +4,24 @@
 //! It changes no record. Every figure in its result was measured on tonight's builds, apart from the
 //! earlier runs on the same baseline.
 
+use super::{Due, baseline, searches};
+use crate::{
+    CampaignError,
+    attempts::{Attempt, Sought, held::Reuse},
+    earlier_rounds::EarlierRounds,
+    ledger::{Build, Found},
+    nightly::{
+        records::bugs::{OnBaseline, ReproducerReport, Search, StoredPlan, Triaged},
+        settings,
+    },
+    shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial},
+    statistics::{Comparison, FAILURES, Runs},
+    triggers,
+};
 use checker::Validity;
-use crate::{CampaignError, attempts::{Attempt, Sought, held::Reuse}, earlier_rounds::EarlierRounds, ledger::{Build, Found}, nightly::{records::bugs::{OnBaseline, ReproducerReport, Search, StoredPlan, Triaged}, settings}, shrink::{self, Depth, JOURNAL, Runner, ShrinkJournal, Stop, Trial}, statistics::{Comparison, FAILURES, Runs}, triggers};
 use explain::bug::Shrunk;
 use plan::{Plan, config::Config, kind::Reduction};
 use std::{path::Path, time::Duration};
-use super::{Due, baseline, searches};
 
 const ATTEMPTS_PER_STEP: u32 = 3;
 /// The runs on fresh clusters that confirm a step, and the most that measure the last one's rate.

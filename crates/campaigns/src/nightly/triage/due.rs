@@ -1,9 +1,19 @@
 //! [`Due`]: what the scheduler hands to the triage, and the searches with which the work can begin.
 
-use crate::{CampaignError, ledger::Record, nightly::{records::{bugs::{Bug, Search, Triaged}, folders}, settings::{NightSettings, Origin}}};
+use super::searches;
+use crate::{
+    CampaignError,
+    ledger::Record,
+    nightly::{
+        records::{
+            bugs::{Bug, Search, Triaged},
+            folders,
+        },
+        settings::{NightSettings, Origin},
+    },
+};
 use run_directory::RunDirectory;
 use std::{path::Path, time::Duration};
-use super::searches;
 
 /// A bug whose turn it is on one target.
 #[derive(Debug)]
@@ -66,7 +76,8 @@ impl Due {
         let gone = || CampaignError::Unsuited("its run is gone".into());
         let run = row.run.as_ref().and_then(|run| folders::inside(night, run)).ok_or_else(gone)?;
         let found = row.findings.iter().find(|found| self.bug.goes_by(found)).ok_or_else(gone)?;
-        let mut search = searches::begin(found.undeclared_identity(), &RunDirectory::at(run), night)?;
+        let mut search =
+            searches::begin(found.undeclared_identity(), &RunDirectory::at(run), night)?;
         if let Some(clue) = &mut search.wanted.clue {
             clue.trigger = self.bug.diagnosis(&[]).trigger.or(clue.trigger);
             clue.preceded_by = self.bug.shown.failures.suspects();

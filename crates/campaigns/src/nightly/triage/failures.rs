@@ -1,7 +1,16 @@
 //! Gives a row to each failure that a triage meets on tonight's build, so that it counts like that
 //! of any test. A triage repeats one failure dozens of times, so only the first of each bug gets one.
 
-use crate::{CampaignError, CommandEnd, attempts::Attempt, ledger::{Found, Record, Role, RunOutcome}, nightly::{records::{folders, results::Results}, steps::{evidence::Evidence, issues::Issues, recorder}}, shrink::AttemptObserver};
+use crate::{
+    CampaignError, CommandEnd,
+    attempts::Attempt,
+    ledger::{Found, Record, Role, RunOutcome},
+    nightly::{
+        records::{folders, results::Results},
+        steps::{evidence::Evidence, issues::Issues, recorder},
+    },
+    shrink::AttemptObserver,
+};
 use findings::{RunVerdict, Severity};
 use parking_lot::Mutex;
 use plan::Plan;
@@ -82,11 +91,24 @@ fn is_wrong_data(bug: &Found) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ExitCodes, ledger::StepReason, nightly::{load, records::{header::NightHeader, journal::NightJournal, summary::{Summary, tests::row}}, settings::NightSettings, views::outputs}};
+    use super::*;
+    use crate::{
+        ExitCodes,
+        ledger::StepReason,
+        nightly::{
+            load,
+            records::{
+                header::NightHeader,
+                journal::NightJournal,
+                summary::{Summary, tests::row},
+            },
+            settings::NightSettings,
+            views::outputs,
+        },
+    };
     use findings::{Finding, Kind};
     use judge::{KeysListed, Verdict};
     use std::fs;
-    use super::*;
 
     /// Returns the summary and the JUnit file of a night whose tests pass, and whose triage has an
     /// attempt with each of these findings.

@@ -1,10 +1,15 @@
 //! Puts the results of a triage among the files that CI keeps of a nightly run.
 
-use crate::{CampaignError, bug_report, ledger::{Build, Record}, nightly::records::{bugs::Triaged, folders}, shrink::{Runner, episodes}};
+use super::{Due, course::Best, searches};
+use crate::{
+    CampaignError, bug_report,
+    ledger::{Build, Record},
+    nightly::records::{bugs::Triaged, folders},
+    shrink::{Runner, episodes},
+};
 use findings::{Finding, Kind, Severity};
 use run_directory::{RunDirectory, run_archive, write_whole};
 use std::path::Path;
-use super::{Due, course::Best, searches};
 
 /// The files of one bug in one nightly run.
 pub struct Files<'a> {

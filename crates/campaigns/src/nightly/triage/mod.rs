@@ -14,14 +14,32 @@ pub mod searches;
 
 pub use due::Due;
 
+use super::{
+    records::{
+        bugs::{TestedBuild, Triaged},
+        folders,
+        results::Results,
+    },
+    settings::{self, matrix::ReadPlan, targets::Targets},
+};
+use crate::{
+    CampaignError,
+    attempts::OtherSettings,
+    ledger::{Record, Role, Step},
+    shrink::{Deadline, Runner, Stop},
+};
 use course::Course;
-use crate::{CampaignError, attempts::OtherSettings, ledger::{Record, Role, Step}, shrink::{Deadline, Runner, Stop}};
 use failures::Failures;
 use files::Files;
 use parking_lot::Mutex;
 use plan::config::{Config, hidden_line};
-use std::{io::Write, panic::{AssertUnwindSafe, catch_unwind}, path::{Path, PathBuf}, sync::Arc, time::Instant};
-use super::{records::{bugs::{TestedBuild, Triaged}, folders, results::Results}, settings::{self, matrix::ReadPlan, targets::Targets}};
+use std::{
+    io::Write,
+    panic::{AssertUnwindSafe, catch_unwind},
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Instant,
+};
 
 /// The triage of one nightly run.
 #[derive(Debug)]
@@ -113,7 +131,9 @@ impl Triage {
             best: None,
         };
         let ended = course.run();
-        if let Some(best) = course.best && !matches!(ended, Err(Stop::Interrupted)) {
+        if let Some(best) = course.best
+            && !matches!(ended, Err(Stop::Interrupted))
+        {
             Files { night: &self.night, runner: &runner, due }.keep(&best, result)?;
         }
         if result.baseline.is_none() {

@@ -4,10 +4,17 @@
 //! of tonight's failed runs run once more, cut after their failures. The first that recurs is the
 //! search's start, and the reproducer until a smaller one is found.
 
-use crate::{earlier_rounds::EarlierRounds, nightly::records::bugs::Search, shrink::{self, Stop}};
+use super::{
+    course::{Best, Course},
+    searches,
+};
+use crate::{
+    earlier_rounds::EarlierRounds,
+    nightly::records::bugs::Search,
+    shrink::{self, Stop},
+};
 use plan::{Plan, kind::Reduction};
 use std::time::Duration;
-use super::{course::{Best, Course}, searches};
 
 /// The most plans that are run again.
 const PLANS_MAX: usize = 3;

@@ -3,12 +3,28 @@
 //! Each has the failed `plan.json` and its `rounds/`, and the journal and results of `shrink`. So a
 //! search continues in a later nightly run, or on another machine.
 
-use crate::{CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, nightly::{migrate, records::{bugs::{Bugs, Search, stem}, failing_plans::FailingPlans, folders}}, shrink::{JOURNAL, Wanted}};
+use crate::{
+    CampaignError,
+    attempts::Sought,
+    earlier_rounds::EarlierRounds,
+    nightly::{
+        migrate,
+        records::{
+            bugs::{Bugs, Search, stem},
+            failing_plans::FailingPlans,
+            folders,
+        },
+    },
+    shrink::{JOURNAL, Wanted},
+};
 use findings::Subject;
 use judge::Verdict;
 use plan::Plan;
 use run_directory::{RunDirectory, file_name};
-use std::{fs, path::{Path, PathBuf}};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 const SEARCHES: &str = "triage";
 

@@ -4,9 +4,12 @@
 //! In: a [`Summary`]. Out: lines `::error title=…::…`. GitHub shows ten of each kind for a step, so
 //! the worst come first.
 
-use crate::{ledger::{Record, RunOutcome, StepReason}, nightly::records::summary::Summary};
-use std::path::Path;
 use super::card::{Card, cards};
+use crate::{
+    ledger::{Record, RunOutcome, StepReason},
+    nightly::records::summary::Summary,
+};
+use std::path::Path;
 use text::escaped;
 
 /// Returns the lines.
@@ -56,8 +59,8 @@ fn property(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::nightly::records::summary::tests::{assert_shows_everything, hostile, row, summary};
     use super::*;
+    use crate::nightly::records::summary::tests::{assert_shows_everything, hostile, row, summary};
 
     #[test]
     fn a_reason_that_a_terminal_would_obey_stays_in_its_annotation() {

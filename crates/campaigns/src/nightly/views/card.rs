@@ -1,10 +1,16 @@
 //! [`Card`]: the few lines about one bug that the terminal, `summary.md`, the annotations, its issue
 //! and the page all show. What an earlier night has found is marked with its date.
 
-use crate::{ledger::Record, nightly::records::{bugs::{BugView, State}, summary::Summary}};
+use super::triage_lines::{self, Line};
+use crate::{
+    ledger::Record,
+    nightly::records::{
+        bugs::{BugView, State},
+        summary::Summary,
+    },
+};
 use findings::Kind;
 use std::path::Path;
-use super::triage_lines::{self, Line};
 use text::words::counted;
 
 /// The number of runs that are named.

@@ -11,11 +11,15 @@
 //!
 //! All text goes through [`escaped`], which leaves only characters that XML allows.
 
-use crate::{CampaignError, ledger::{Record, Role, RunOutcome, Skipped, StepReason, request_name}, nightly::records::{summary::Summary, trust}};
+use super::card::{Card, cards};
+use crate::{
+    CampaignError,
+    ledger::{Record, Role, RunOutcome, Skipped, StepReason, request_name},
+    nightly::records::{summary::Summary, trust},
+};
 use findings::Status;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 use std::{path::Path, time::Duration};
-use super::card::{Card, cards};
 use text::escaped;
 
 const INTERRUPTED: &str = "the nightly run was interrupted; rerun the same command to resume";
@@ -143,9 +147,13 @@ fn case(row: &Record, summary: &Summary) -> TestCase {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::Skip, markdown_text::tests::{any_text, seeded}, nightly::records::summary::tests::{assert_shows_everything, row, summary, with_text}};
-    use proptest::prelude::*;
     use super::*;
+    use crate::{
+        ledger::Skip,
+        markdown_text::tests::{any_text, seeded},
+        nightly::records::summary::tests::{assert_shows_everything, row, summary, with_text},
+    };
+    use proptest::prelude::*;
 
     proptest! {
         #![proptest_config(seeded(128))]

@@ -2,9 +2,21 @@
 //!
 //! In: a [`Summary`]. Out: Markdown. Decides nothing.
 
-use crate::{ledger::{Record, Skip}, markdown_text::{Place, literal}, nightly::records::{bugs::{BugView, State}, summary::{Summary, times_shown::TimesShown, trend::Trend}, trust}, warnings::Warned};
+use super::{
+    card::{Card, cards},
+    triage_lines::Line,
+};
+use crate::{
+    ledger::{Record, Skip},
+    markdown_text::{Place, literal},
+    nightly::records::{
+        bugs::{BugView, State},
+        summary::{Summary, times_shown::TimesShown, trend::Trend},
+        trust,
+    },
+    warnings::Warned,
+};
 use std::{fmt::Write as _, path::Path};
-use super::{card::{Card, cards}, triage_lines::Line};
 use text::words::counted;
 
 /// The length of the longest list that is not folded.
@@ -346,9 +358,15 @@ fn cell(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{RunOutcome, StepReason}, markdown_text::tests::{any_text, code_and_rest, seeded}, nightly::records::summary::tests::{assert_shows_everything, row, skipped, summary, with_text}};
-    use proptest::prelude::*;
     use super::*;
+    use crate::{
+        ledger::{RunOutcome, StepReason},
+        markdown_text::tests::{any_text, code_and_rest, seeded},
+        nightly::records::summary::tests::{
+            assert_shows_everything, row, skipped, summary, with_text,
+        },
+    };
+    use proptest::prelude::*;
 
     proptest! {
         #![proptest_config(seeded(64))]

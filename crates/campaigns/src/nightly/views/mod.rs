@@ -1,10 +1,10 @@
 //! Renders a summary for people and CI systems. Decides nothing.
 
-mod card;
-mod triage_lines;
-pub mod outputs;
 pub mod annotations;
+pub mod card;
 pub mod junit;
 pub mod markdown;
+pub mod outputs;
 pub mod page;
 pub mod table;
+mod triage_lines;

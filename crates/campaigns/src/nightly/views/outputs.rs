@@ -2,10 +2,19 @@
 //!
 //! Until the nightly run is over, the files report that it was interrupted.
 
-use crate::{CampaignError, nightly::records::{bugs::{BugView, State}, folders, results::Results, summarize, summary::{self, Summary}}};
+use super::{annotations, card::Card, junit, markdown, page, table};
+use crate::{
+    CampaignError,
+    nightly::records::{
+        bugs::{BugView, State},
+        folders,
+        results::Results,
+        summarize,
+        summary::{self, Summary},
+    },
+};
 use run_directory::write_whole;
 use std::path::Path;
-use super::{annotations, card::Card, junit, markdown, page, table};
 
 /// Writes the summaries, the JUnit file and the page.
 pub fn write(results: &Results) -> Result<Summary, CampaignError> {

@@ -1,9 +1,21 @@
 //! The result of a nightly run on stdout, grouped by finding. In: a [`Summary`]. Out: lines.
 
-use crate::{ledger::{Record, Role, RunOutcome, Skip, StepReason}, nightly::records::{bugs::{BugView, State, Triaged}, folders, summary::Summary, trust}};
+use super::{
+    card::{Card, cards},
+    markdown, page,
+    triage_lines::{self, Line},
+};
+use crate::{
+    ledger::{Record, Role, RunOutcome, Skip, StepReason},
+    nightly::records::{
+        bugs::{BugView, State, Triaged},
+        folders,
+        summary::Summary,
+        trust,
+    },
+};
 use report::{Form, command_lines};
 use std::path::Path;
-use super::{card::{Card, cards}, markdown, page, triage_lines::{self, Line}};
 use text::words::{counted, wrapped};
 
 /// Returns the lines, escaped and wrapped. `night` is the folder of the nightly run.
@@ -29,9 +41,8 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
         }
     }
     page.lines.extend(summary.warnings(night).lines(form));
-    for sentence in trust::distrust(&summary.rows)
-        .into_iter()
-        .chain(summary.notes.iter().map(String::as_str))
+    for sentence in
+        trust::distrust(&summary.rows).into_iter().chain(summary.notes.iter().map(String::as_str))
     {
         page.text("note", sentence);
     }
@@ -134,8 +145,8 @@ impl Page {
 
 #[cfg(test)]
 mod tests {
-    use crate::nightly::records::summary::tests::{assert_shows_everything, hostile, row, summary};
     use super::*;
+    use crate::nightly::records::summary::tests::{assert_shows_everything, hostile, row, summary};
 
     fn text(night: &Summary) -> String {
         lines(night, Path::new("night"), Form::of_stdout()).join("\n")

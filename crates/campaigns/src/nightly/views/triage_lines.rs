@@ -67,8 +67,8 @@ fn tries(number: u32) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
     use super::*;
+    use std::path::Path;
 
     fn text(result: &Triaged) -> String {
         let lines = of(result).into_iter().map(|line| format!("{}: {}", line.label, line.text));

@@ -1,9 +1,9 @@
 //! [`TestedBuild`]: the programs and settings of a run, as far as they can have a bug or its fix. Pure.
 
+use super::version::ServerVersion;
 use crate::ledger::{Build, Program};
 use serde::{Deserialize, Serialize};
 use std::{cmp::Ordering, collections::BTreeMap};
-use super::version::ServerVersion;
 
 /// The parts of a build that are no programs.
 const DEFECTS: &str = "defects";

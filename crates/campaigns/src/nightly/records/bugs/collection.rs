@@ -1,8 +1,12 @@
 //! [`Bugs`]: all records of a folder, and the record that each observation changes. Pure.
 
+use super::{
+    Bug, Observation, OnTarget, Triaged,
+    key::stem,
+    observation::{Event, Sighting},
+};
 use crate::{known::KnownIssue, ledger::Found, nightly::settings::Origin};
 use std::collections::BTreeMap;
-use super::{Bug, Observation, OnTarget, Triaged, key::stem, observation::{Event, Sighting}};
 
 /// All records, by key.
 #[derive(Debug, Clone, Default, PartialEq)]

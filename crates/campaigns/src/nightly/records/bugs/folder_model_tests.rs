@@ -2,12 +2,32 @@
 //! nights an older cache is unpacked, the folder is turned into that of a release without records,
 //! and `disk-limit` removes what it may.
 
-use crate::{ExitCodes, attempts::sought, nightly::{clean_up, load, records::{folders::{self, name_of}, nights::{Nights, all_in, stored::Stored}, results::Results, summarize}}, shrink::Wanted};
+use super::{
+    model_tests::{World, folder, header, truth_of},
+    *,
+};
+use crate::{
+    ExitCodes,
+    attempts::sought,
+    nightly::{
+        clean_up, load,
+        records::{
+            folders::{self, name_of},
+            nights::{Nights, all_in, stored::Stored},
+            results::Results,
+            summarize,
+        },
+    },
+    shrink::Wanted,
+};
 use plan::{Plan, config::Config};
 use rand::RngExt;
 use serde_json::{Value, json};
-use std::{collections::BTreeSet, fs, path::{Path, PathBuf}};
-use super::{*, model_tests::{World, folder, header, truth_of}};
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+};
 
 const NIGHTS: u32 = 16;
 
@@ -47,11 +67,8 @@ fn night(root: &Path, world: &mut World, number: u32) -> Results {
     journal.is_over().expect("noted");
     let mut results = Results::new(path.clone(), journal, stored, ExitCodes::EXAMPLE);
     results.count_bugs().expect("saved");
-    fs::write(
-        path.join("summary.json"),
-        json!(summarize::summary(&results)).to_string(),
-    )
-    .expect("written");
+    fs::write(path.join("summary.json"), json!(summarize::summary(&results)).to_string())
+        .expect("written");
     world.check(&before, &results.store.bugs, &name_of(&path));
     results
 }

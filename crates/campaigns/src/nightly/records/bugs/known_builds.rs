@@ -3,10 +3,10 @@
 //! When a bug shows on another build, its record takes all that the folder knows by then. None of
 //! those came after the bug, so none can prove its fix.
 
+use super::TestedBuild;
 use crate::ledger::Record;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use super::TestedBuild;
 
 /// The most hashes for one role. A server has two for each build.
 const HASHES_MAX: usize = 256;
@@ -72,4 +72,3 @@ pub fn distinct_builds(rows: &[Record]) -> Vec<TestedBuild> {
     let distinct: BTreeSet<_> = runs.map(|row| (&row.builds, &row.defects)).collect();
     distinct.into_iter().map(|(builds, defects)| TestedBuild::of(builds, defects)).collect()
 }
-

@@ -5,12 +5,28 @@
 //! an earlier build again, and the user declares bugs and takes that back. `folder_model_tests` adds
 //! what can happen to the files of whole nights.
 
+use super::{
+    tests::{declared, failed, passed, with_plan},
+    *,
+};
+use crate::{
+    known::KnownIssue,
+    ledger::{Build, Program, Record, Step},
+    nightly::{
+        load,
+        records::header::NightHeader,
+        settings::{NightSettings, Origin},
+    },
+    statistics::{Comparison, FAILURES, Runs},
+};
 use checker::Validity;
-use crate::{known::KnownIssue, ledger::{Build, Program, Record, Step}, nightly::{load, records::header::NightHeader, settings::{NightSettings, Origin}}, statistics::{Comparison, FAILURES, Runs}};
 use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::json;
-use std::{collections::{BTreeMap, BTreeSet}, path::Path, sync::Arc};
-use super::{*, tests::{declared, failed, passed, with_plan}};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+    sync::Arc,
+};
 
 /// Ten minutes of triage, at half a minute for each run.
 const RUNS_PER_NIGHT: u32 = 20;

@@ -1,9 +1,16 @@
 //! [`Observation`]: what one run or one triage has shown about one bug. In: a nightly run. Pure.
 
-use crate::{known::Reproducer, ledger::{Found, Record, Role, RunOutcome}, nightly::{records::header::NightHeader, settings::Origin}};
-use plan::config::ServerSetting;
-use std::{collections::{BTreeMap, BTreeSet}, sync::Arc};
 use super::{KnownBuilds, Moment, TestedBuild, Triaged};
+use crate::{
+    known::Reproducer,
+    ledger::{Found, Record, Role, RunOutcome},
+    nightly::{records::header::NightHeader, settings::Origin},
+};
+use plan::config::ServerSetting;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// A run has far fewer bugs, so each gets a number of its own.
 const BUGS_PER_RUN_MAX: u64 = 1_000;

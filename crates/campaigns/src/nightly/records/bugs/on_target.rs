@@ -1,10 +1,10 @@
 //! [`OnTarget`]: the builds of one target that have shown a bug, and the passes that count towards
 //! its fix there. Pure.
 
+use super::{KnownBuilds, Moment, TestedBuild};
 use crate::{nightly::settings::Origin, statistics::Runs};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
-use super::{KnownBuilds, Moment, TestedBuild};
 
 /// What one target has shown.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

@@ -2,7 +2,10 @@
 //!
 //! Both are parts of the bug's record, which may be somebody else's. So they choose no program.
 
-use crate::{CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, ledger::actions_of, shrink::Wanted};
+use crate::{
+    CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, ledger::actions_of,
+    shrink::Wanted,
+};
 use plan::Plan;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -74,4 +77,3 @@ impl StoredPlan {
         self.trigger.is_subset(actions)
     }
 }
-

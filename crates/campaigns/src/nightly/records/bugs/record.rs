@@ -7,12 +7,19 @@
 //! - Only passes on builds that came after all which showed the bug count towards a fix.
 //! - A run without a verdict changes nothing.
 
+use super::{
+    Moment, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild, Triaged,
+    observation::{Event, Observation, Sighting},
+    on_target::Fixed,
+};
 use crate::{ledger::Found, nightly::settings::Origin, statistics::Runs};
-use explain::{Trigger, bug::{Diagnosis, Failures, Shrunk}};
+use explain::{
+    Trigger,
+    bug::{Diagnosis, Failures, Shrunk},
+};
 use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use super::{Moment, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild, Triaged, observation::{Event, Observation, Sighting}, on_target::Fixed};
 
 /// The plans of the track record hardly ever miss their bugs, so few passes prove a fix.
 const REGISTERED_PLAN_PASSES: u32 = 5;

@@ -1,7 +1,26 @@
-use crate::{ExitCodes, attempts::sought, ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason}, nightly::{load, records::{clock, folders::name_of, header::NightHeader, nights::{Nights, stored::Stored}, results::Results, summarize, summary::{Summary, tests::row}}, settings::NightSettings, steps::recorder, views::outputs}, statistics::Runs};
-use findings::Severity;
-use std::{collections::{BTreeMap, BTreeSet}, fs, path::Path};
 use super::*;
+use crate::{
+    ExitCodes,
+    attempts::sought,
+    ledger::{Build, Found, Record, Role, RunOutcome, Step, StepReason},
+    nightly::{
+        load,
+        records::{
+            clock, folders::name_of, header::NightHeader, nights::Nights, results::Results,
+            summarize, summary::tests::row,
+        },
+        settings::NightSettings,
+        steps::recorder,
+        views::{card::Card, outputs},
+    },
+    statistics::Runs,
+};
+use findings::Severity;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::Path,
+};
 
 /// A folder of nights whose runs are on one target.
 pub struct Folder {
@@ -78,8 +97,11 @@ impl Folder {
         let (folder, journal) =
             nights.begin(NightHeader::now(7, NightSettings::default())).expect("begun");
         let mut results = Results::new(folder, journal, stored, ExitCodes::EXAMPLE);
-        recorder::ended(&mut results, row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0)))
-            .expect("noted");
+        recorder::ended(
+            &mut results,
+            row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0)),
+        )
+        .expect("noted");
         for mut row in rows.into_iter().chain([passed()]) {
             row.step.target = "embedded-1".into();
             row.builds = vec![self.build.clone()];

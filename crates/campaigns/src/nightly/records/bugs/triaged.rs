@@ -1,10 +1,17 @@
 //! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
 
-use crate::{ledger::{Build, Found, Program}, nightly::records::rows::replay, statistics::{Comparison, FAILURES, Runs}};
+use super::{Search, StoredPlan, TestedBuild};
+use crate::{
+    ledger::{Build, Found, Program},
+    nightly::records::rows::replay,
+    statistics::{Comparison, FAILURES, Runs},
+};
 use explain::bug::Shrunk;
 use serde::{Deserialize, Serialize};
-use std::{collections::{BTreeMap, BTreeSet}, path::Path};
-use super::{Search, StoredPlan, TestedBuild};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 use text::words::counted;
 
 /// The triage of one bug in one nightly run.
@@ -147,7 +154,6 @@ impl Triaged {
     pub(crate) fn without_plan(&self) -> Self {
         Self { plan: None, ..self.clone() }
     }
-
 }
 
 impl ReproducerReport {

@@ -1,11 +1,21 @@
 //! [`BugView`]: a record as one nightly run sees it, which is an entry of `bugs` in `summary.json`.
 //! Every report is made from these. Pure.
 
-use crate::{ledger::{Found, Record, RunOutcome}, nightly::settings::{NightSettings, Origin}, statistics::Runs};
+use super::{
+    Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild, Triaged, on_target::Fixed,
+    record::Evidence,
+};
+use crate::{
+    ledger::{Found, Record, RunOutcome},
+    nightly::settings::{NightSettings, Origin},
+    statistics::Runs,
+};
 use explain::bug::Diagnosis;
 use serde::{Deserialize, Serialize};
-use std::{collections::{BTreeMap, BTreeSet}, path::PathBuf};
-use super::{Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild, Triaged, on_target::Fixed, record::Evidence};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::PathBuf,
+};
 
 /// The most bugs without news that a summary lists.
 const QUIET_MAX: usize = 50;

@@ -4,11 +4,28 @@
 //! Format version 1: an object with `format` ("jepsen-tikv bug"), `version` and `bug` ([`Bug`]).
 //! The files may be somebody else's, so they choose no program and no path.
 
-use crate::{CampaignError, journal::Kind, nightly::records::{bugs::{Bug, Bugs, KnownBuilds, Observation}, failing_plans::FailingPlans, folders, migrate}};
-use run_directory::{file_name, plain_file::{self, VERDICT_BYTES_MAX}, write_whole};
-use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fs, path::{Path, PathBuf}, sync::Arc};
 use super::{catch_up, earlier::Earlier, past::PastNight};
+use crate::{
+    CampaignError,
+    journal::Kind,
+    nightly::records::{
+        bugs::{Bug, Bugs, KnownBuilds, Observation},
+        failing_plans::FailingPlans,
+        folders, migrate,
+    },
+};
+use run_directory::{
+    file_name,
+    plain_file::{self, VERDICT_BYTES_MAX},
+    write_whole,
+};
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 const FORMAT: &str = "jepsen-tikv bug";
 const VERSION: u32 = 1;
@@ -106,7 +123,10 @@ impl BugStore {
             }
             let is_saved =
                 old.is_some_and(|old| old.plans.contains(key) && old.plan() == bug.plan());
-            if let Some(plan) = bug.plan() && bug.plans.contains(key) && !is_saved {
+            if let Some(plan) = bug.plan()
+                && bug.plans.contains(key)
+                && !is_saved
+            {
                 failing.write(key, &serde_json::to_vec_pretty(&plan.plan)?)?;
             }
             let kind = Kind { format: FORMAT.into(), version: VERSION };

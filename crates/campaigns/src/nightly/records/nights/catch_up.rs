@@ -3,9 +3,13 @@
 //! A night's summary names the bugs that it has changed. The record of such a bug that has not
 //! counted that night counts its journal now. No other record changes.
 
-use crate::nightly::records::{bugs::{Bug, BugView, Bugs, Observation, Shown}, folders::JOURNAL, journal::NightJournal};
-use std::{collections::BTreeSet, path::Path, sync::Arc};
 use super::{earlier::Earlier, migrate, past::PastNight};
+use crate::nightly::records::{
+    bugs::{Bug, BugView, Bugs, Observation, Shown},
+    folders::JOURNAL,
+    journal::NightJournal,
+};
+use std::{collections::BTreeSet, path::Path, sync::Arc};
 
 /// Returns the keys of the records that were behind.
 pub fn all(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) -> BTreeSet<String> {

@@ -4,10 +4,22 @@
 //! journal names is touched. Its summaries stay, and so do the evidence of each bug that is not
 //! fixed, excused or not, and the files that a user has added or edited.
 
-use crate::{attempts::held::trees::bytes, nightly::records::{bugs::Bugs, folders::{self, JOURNAL, REPLACED_JOURNAL, name_of}, journal::NightJournal}};
-use run_directory::{file_name, latest};
-use std::{collections::BTreeSet, fs::{self, Metadata}, os::unix::fs::MetadataExt, path::{Path, PathBuf}};
 use super::directories;
+use crate::{
+    attempts::held::trees::bytes,
+    nightly::records::{
+        bugs::Bugs,
+        folders::{self, JOURNAL, REPLACED_JOURNAL, name_of},
+        journal::NightJournal,
+    },
+};
+use run_directory::{file_name, latest};
+use std::{
+    collections::BTreeSet,
+    fs::{self, Metadata},
+    os::unix::fs::MetadataExt,
+    path::{Path, PathBuf},
+};
 
 /// Nobody edits these files of a run, or any log or archive. So they go even if a copy of the folder
 /// has given them a new time.
@@ -111,9 +123,12 @@ fn evidence(root: &Path, bugs: &Bugs) -> BTreeSet<PathBuf> {
 
 #[cfg(test)]
 mod tests {
-    use crate::nightly::records::bugs::tests::{Folder, failed};
-    use std::{io::Write, time::{Duration, SystemTime}};
     use super::*;
+    use crate::nightly::records::bugs::tests::{Folder, failed};
+    use std::{
+        io::Write,
+        time::{Duration, SystemTime},
+    };
 
     #[test]
     fn the_oldest_files_go_first_and_an_open_bug_and_the_user_keep_theirs() {

@@ -1,7 +1,10 @@
 //! [`Earlier`]: when each step last ran, and whether this binary has passed its self-test.
 
-use crate::{ledger::{Build, Record, RunOutcome, SelfTested, StepReason}, nightly::{records::summary::history::TestHistory, settings::matrix::Tried}};
 use super::{migrate, past::PastNight};
+use crate::{
+    ledger::{Build, Record, RunOutcome, SelfTested, StepReason},
+    nightly::{records::summary::history::TestHistory, settings::matrix::Tried},
+};
 
 /// The steps of earlier nightly runs.
 #[derive(Debug, Default)]
@@ -61,8 +64,11 @@ impl Earlier {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::SelfTestExtent::{Quick, Short, Whole}, nightly::records::summary::tests::row};
     use super::*;
+    use crate::{
+        ledger::SelfTestExtent::{Quick, Short, Whole},
+        nightly::records::summary::tests::row,
+    };
 
     #[test]
     fn only_a_sufficient_and_undisputed_self_test_of_the_same_binary_is_reused() {
@@ -74,7 +80,8 @@ mod tests {
         };
         let passed = Earlier::of(&[night(RunOutcome::Valid)]);
         let wanted = [("a", Short), ("a", Quick), ("a", Whole), ("b", Short)];
-        let reused = wanted.map(|(binary, extent)| passed.reusable(&tested(binary, extent)).is_some());
+        let reused =
+            wanted.map(|(binary, extent)| passed.reusable(&tested(binary, extent)).is_some());
         assert_eq!(reused, [true, true, false, false]);
         let disputed = Earlier::of(&[RunOutcome::Valid, RunOutcome::Unknown].map(night));
         assert_eq!(disputed.reusable(&tested("a", Short)), None);

@@ -1,8 +1,7 @@
 //! What the nights of earlier releases did not hand on to later ones.
 
-use crate::nightly::records::summary::history::TestHistory;
 use super::past::PastNight;
-
+use crate::nightly::records::summary::history::TestHistory;
 
 /// Returns true if a night's release kept records of bugs. They came with the history of tests.
 pub fn had_records(night: &PastNight) -> bool {

@@ -4,18 +4,25 @@
 //! each night, `DIR/latest` for the newest, `DIR/failing-plans/` ([`crate::nightly::records::failing_plans`]),
 //! `DIR/lock`.
 
-mod catch_up;
-mod migrate;
 pub mod bug_store;
-pub mod past;
-pub mod stored;
+mod catch_up;
 pub mod disk_limit;
 pub mod earlier;
+mod migrate;
+pub mod past;
+pub mod stored;
 
+use super::{
+    folders::{JOURNAL, REPLACED_JOURNAL, name_of},
+    header::NightHeader,
+    journal::NightJournal,
+};
 use crate::CampaignError;
 use run_directory::{latest, plain_file};
-use std::{fs::{File, OpenOptions, TryLockError}, path::{Path, PathBuf}};
-use super::{folders::{JOURNAL, name_of}, header::NightHeader, journal::NightJournal};
+use std::{
+    fs::{File, OpenOptions, TryLockError},
+    path::{Path, PathBuf},
+};
 
 /// The folder of all nights, held by this process alone.
 #[derive(Debug)]
@@ -156,8 +163,11 @@ fn name_of_now() -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::{RunOutcome, StepReason}, nightly::settings::{NightSettings, matrix::Tried}};
-    use super::{*, earlier::Earlier, past::PastNight};
+    use super::{earlier::Earlier, past::PastNight, *};
+    use crate::{
+        ledger::{RunOutcome, StepReason},
+        nightly::settings::{NightSettings, matrix::Tried},
+    };
 
     #[test]
     fn a_copy_of_the_lock_that_a_child_holds_does_not_keep_the_folder_locked() {

@@ -1,10 +1,25 @@
 //! [`PastNight`]: an earlier nightly run, read from its summary or its journal.
 
-use crate::{ledger::{Record, RunOutcome}, nightly::{records::{bugs::{BugView, OnTarget}, folders::{JOURNAL, name_of}, header::NightHeader, journal::NightJournal, summary::{self, Summary, history::{REMEMBERED_NIGHTS, TestHistory}}}, settings::{NightSettings, Origin}}};
+use super::newest_first;
+use crate::{
+    ledger::{Record, RunOutcome},
+    nightly::{
+        records::{
+            bugs::{BugView, OnTarget},
+            folders::{JOURNAL, name_of},
+            header::NightHeader,
+            journal::NightJournal,
+            summary::{
+                self, Summary,
+                history::{REMEMBERED_NIGHTS, TestHistory},
+            },
+        },
+        settings::{NightSettings, Origin},
+    },
+};
 use histories::Shard;
 use plan::config::ServerSetting;
 use std::{collections::BTreeSet, path::Path};
-use super::newest_first;
 
 /// The number of earlier nightly runs that are read and shown.
 pub const RECENT_NIGHTS: usize = 30;

@@ -2,7 +2,21 @@
 //!
 //! A shard answers only for its declared fixes, and leaves the other goals to the merge.
 
-use crate::{fuzz::{Fix, UPGRADE}, ledger::{Gap, Ledger, Objection, Record, Role, RunOutcome, Skip, Skipped, Step, StepReason, Tally, request_name}, nightly::{records::{header::NightHeader, trust}, settings::{NightSettings, flag_text::{flag_names, label}, swept}}};
+use crate::{
+    fuzz::{Fix, UPGRADE},
+    ledger::{
+        Gap, Ledger, Objection, Record, Role, RunOutcome, Skip, Skipped, Step, StepReason, Tally,
+        request_name,
+    },
+    nightly::{
+        records::{header::NightHeader, trust},
+        settings::{
+            NightSettings,
+            flag_text::{flag_names, label},
+            swept,
+        },
+    },
+};
 use findings::{Requested, Status, Topic};
 use std::collections::BTreeSet;
 
@@ -164,8 +178,11 @@ fn of_cell(row: &Record, is_meant: fn(&&Requested) -> bool) -> impl Iterator<Ite
 
 #[cfg(test)]
 mod tests {
-    use crate::{ledger::Gap, nightly::records::summary::tests::{row, summary_of}};
     use super::*;
+    use crate::{
+        ledger::Gap,
+        nightly::records::summary::tests::{row, summary_of},
+    };
 
     fn cell(label: &str, gap: Option<Gap>) -> Record {
         let outcome = gap.map_or(RunOutcome::Valid, |_| RunOutcome::Unknown);

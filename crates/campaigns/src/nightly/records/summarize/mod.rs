@@ -4,9 +4,19 @@
 pub mod goals;
 mod situations;
 
+use super::{
+    bugs::{State, Tonight, Triaged},
+    folders,
+    nights::{
+        earlier::Earlier,
+        past::{PastNight, RECENT_NIGHTS},
+    },
+    results::Results,
+    summary::{FORMAT, Impossible, Summary, VERSION, ending, found, times_shown, trend::Trend},
+    trust,
+};
 use crate::ledger::{Record, Role, RunOutcome, Scope, Skip, Skipped, Tally};
 use std::{borrow::Cow, collections::BTreeSet};
-use super::{bugs::{State, Tonight, Triaged}, folders, nights::{earlier::Earlier, past::{PastNight, RECENT_NIGHTS}}, results::Results, summary::{FORMAT, Impossible, Summary, VERSION, ending, times_shown, trend::Trend}, trust};
 
 /// The number of nights that are compared.
 const TREND_NIGHTS: usize = 14;

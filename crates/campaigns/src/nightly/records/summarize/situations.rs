@@ -4,7 +4,10 @@
 //! no run reached. The settings name them; otherwise they follow from the faults of valid cells.
 //! Only a whole night that is over owes any: another shard or a later run may still reach them.
 
-use crate::{ledger::{Record, RunOutcome, StepReason}, nightly::{records::journal::NightJournal, settings::matrix::Matrix}};
+use crate::{
+    ledger::{Record, RunOutcome, StepReason},
+    nightly::{records::journal::NightJournal, settings::matrix::Matrix},
+};
 use judge::coverage::Sometimes;
 use nemesis::{Capability, Fault, Scheduled, Verb, Who};
 use plan::{Plan, config::ClientName};
@@ -109,10 +112,22 @@ fn purposes(plan: &Plan) -> impl Iterator<Item = Sometimes> {
 
 #[cfg(test)]
 mod tests {
-    use crate::{CommandEnd, ExitCodes, nightly::{records::{header::NightHeader, nights::stored::Stored, results::Results, summarize, summary::{Summary, tests::row}}, settings::{NightSettings, matrix::Cell}}};
+    use super::*;
+    use crate::{
+        CommandEnd, ExitCodes,
+        nightly::{
+            records::{
+                header::NightHeader,
+                nights::stored::Stored,
+                results::Results,
+                summarize,
+                summary::{Summary, tests::row},
+            },
+            settings::{NightSettings, matrix::Cell},
+        },
+    };
     use judge::RunVerdict;
     use plan::config::Config;
-    use super::*;
 
     /// The end of a night whose one cell paused leaders, and reached only this situation.
     fn exit(settings: &str, shard: &str, reached: Sometimes) -> CommandEnd {
@@ -137,12 +152,7 @@ mod tests {
             vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
         summarize::summary(&Results {
             matrix,
-            ..Results::new(
-                folder.path().into(),
-                journal,
-                Stored::default(),
-                ExitCodes::EXAMPLE,
-            )
+            ..Results::new(folder.path().into(), journal, Stored::default(), ExitCodes::EXAMPLE)
         })
     }
 

@@ -1,6 +1,9 @@
 //! The bugs of a nightly run as `summary.json` lists them, each with the last night that showed it.
 
-use crate::{ledger::{Bug, Found}, nightly::records::bugs::Bugs};
+use crate::{
+    ledger::{Bug, Found},
+    nightly::records::bugs::Bugs,
+};
 use serde::{Deserialize, Serialize};
 
 /// The runs that showed one bug.

@@ -1,7 +1,10 @@
 //! [`TestHistory`]: when each test last ran. Each summary hands it on to the next, so a nightly run
 //! reads only the last few nights, however many there are.
 
-use crate::{ledger::{Record, Role, RunOutcome, StepReason}, nightly::{records::bugs::KnownBuilds, settings::matrix::Tried}};
+use crate::{
+    ledger::{Record, Role, RunOutcome, StepReason},
+    nightly::{records::bugs::KnownBuilds, settings::matrix::Tried},
+};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

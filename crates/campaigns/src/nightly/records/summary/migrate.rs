@@ -1,8 +1,14 @@
 //! Converts the summaries of earlier releases as they are read.
 
-use crate::{ledger::{Role, Skip, Skipped, StepReason}, nightly::{records::migrate::{AGAIN, complete_row, step}, settings::NightSettings}};
-use findings::Kind;
 use super::Summary;
+use crate::{
+    ledger::{Role, Skip, Skipped, StepReason},
+    nightly::{
+        records::migrate::{AGAIN, complete_row, step},
+        settings::NightSettings,
+    },
+};
+use findings::Kind;
 
 /// Gives a summary what its release did not store.
 pub fn complete_summary(summary: &mut Summary) {
@@ -15,8 +21,10 @@ pub fn complete_summary(summary: &mut Summary) {
     }
     if summary.skipped.is_empty() {
         let late = summary.not_run.iter().map(|label| (label, Skip::NoTime));
-        let impossible =
-            summary.impossible.iter().map(|step| (&step.label, Skip::Impossible(step.reason.clone())));
+        let impossible = summary
+            .impossible
+            .iter()
+            .map(|step| (&step.label, Skip::Impossible(step.reason.clone())));
         let all = late.chain(impossible);
         summary.skipped = all.filter_map(|(label, why)| skipped(label, why, settings)).collect();
     }
@@ -25,8 +33,11 @@ pub fn complete_summary(summary: &mut Summary) {
         let groups = summary.findings.iter().filter(|group| group.found.is_same_bug(&bug.found));
         bug.last_labels = groups.flat_map(|group| group.runs.clone()).collect();
         bug.last_runs = bug.last_labels.len() as u32;
-        bug.rate = bug.triage.as_ref().and_then(|triage| Some(triage.result.reproducer.as_ref()?.runs));
-        for result in summary.triage.iter_mut().filter(|result| result.identity == bug.found.identity) {
+        bug.rate =
+            bug.triage.as_ref().and_then(|triage| Some(triage.result.reproducer.as_ref()?.runs));
+        for result in
+            summary.triage.iter_mut().filter(|result| result.identity == bug.found.identity)
+        {
             result.key.clone_from(&bug.key);
         }
     }

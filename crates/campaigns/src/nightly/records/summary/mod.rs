@@ -2,13 +2,23 @@
 //!
 //! docs/formats.md has its fields. Its `test-history` is only for the next nightly run.
 
-mod migrate;
+pub mod found;
 pub mod history;
+mod migrate;
 pub mod times_shown;
 pub mod trend;
-pub mod found;
 
-use crate::{CampaignError, CommandEnd, ExitCodes, ledger::{Build, Doubt, Record, Role, RunOutcome, Skip, Skipped, Tally}, nightly::settings::NightSettings, warnings::Warnings};
+use super::{
+    bugs::{BugView, State, Triaged},
+    migrate::take_secrets,
+    trust,
+};
+use crate::{
+    CampaignError, CommandEnd, ExitCodes,
+    ledger::{Build, Doubt, Record, Role, RunOutcome, Skip, Skipped, Tally},
+    nightly::settings::NightSettings,
+    warnings::Warnings,
+};
 use found::Group;
 use histories::Shard;
 use history::TestHistory;
@@ -16,8 +26,10 @@ use judge::{RunVerdict, coverage::Sometimes};
 use plan::config::ServerSetting;
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
-use std::{collections::{BTreeMap, BTreeSet}, path::Path};
-use super::{bugs::{BugView, State, Triaged}, migrate::take_secrets, trust};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 use text::words::counted;
 use times_shown::TimesShown;
 use trend::Trend;
@@ -143,8 +155,11 @@ impl Summary {
 
     /// Returns what was found, in one line.
     pub fn answer(&self) -> String {
-        let (known, others): (Vec<&BugView>, Vec<_>) =
-            self.bugs.iter().filter(|bug| bug.is_news_of(&self.name)).partition(|bug| bug.found.known);
+        let (known, others): (Vec<&BugView>, Vec<_>) = self
+            .bugs
+            .iter()
+            .filter(|bug| bug.is_news_of(&self.name))
+            .partition(|bug| bug.found.known);
         let count = |state| others.iter().filter(|bug| bug.state == state).count();
         let mut parts = Vec::new();
         if matches!(self.outcome, RunOutcome::Unknown | RunOutcome::Crash) {
@@ -175,16 +190,19 @@ impl Summary {
     pub fn counts(&self) -> String {
         let runs = || self.rows.iter().filter(|row| row.kind.is_run());
         let count = |outcome| runs().filter(|row| row.outcome == outcome).count();
-        let shown =
-            RunOutcome::ALL.into_iter().filter(|outcome| *outcome == RunOutcome::Valid || count(*outcome) > 0);
-        let outcomes: Vec<_> = shown.map(|outcome| format!("{} {outcome}", count(outcome))).collect();
+        let shown = RunOutcome::ALL
+            .into_iter()
+            .filter(|outcome| *outcome == RunOutcome::Valid || count(*outcome) > 0);
+        let outcomes: Vec<_> =
+            shown.map(|outcome| format!("{} {outcome}", count(outcome))).collect();
         format!("{}: {}{}", counted(runs().count(), "run"), outcomes.join(", "), self.left_out())
     }
 
     /// Returns the end of that line. The other reasons have text of their own, and a line each.
     pub fn left_out(&self) -> String {
         let skipped = self.skipped_by_reason().into_iter();
-        let plain = skipped.filter(|(reason, _)| !matches!(reason, Skip::Unusable(_) | Skip::Impossible(_)));
+        let plain = skipped
+            .filter(|(reason, _)| !matches!(reason, Skip::Unusable(_) | Skip::Impossible(_)));
         plain
             .map(|(reason, labels)| format!("; {} {reason}", labels.len()))
             .collect::<Vec<_>>()
@@ -228,7 +246,9 @@ impl Summary {
     /// Returns true if the steps took longer than the nightly run, because some ran at once.
     pub fn has_overlaps(&self) -> bool {
         let lasted = self.rows.iter().filter_map(|row| row.ended_after_s).max_by(f64::total_cmp);
-        lasted.is_some_and(|lasted| self.rows.iter().map(|row| row.seconds).sum::<f64>() > lasted + 1.0)
+        lasted.is_some_and(|lasted| {
+            self.rows.iter().map(|row| row.seconds).sum::<f64>() > lasted + 1.0
+        })
     }
 
     /// Returns the labels of the skipped steps, by their reason.
@@ -271,9 +291,9 @@ impl Summary {
             bug.triage.as_ref().filter(|triage| triage.night == self.name)?.result.command(night)
         });
         match best {
- Some(command) if row.outcome == RunOutcome::Invalid => command,
- _ => row.reproducer(night),
- }
+            Some(command) if row.outcome == RunOutcome::Invalid => command,
+            _ => row.reproducer(night),
+        }
     }
 
     pub fn row(&self, label: &str) -> Option<&Record> {

@@ -1,7 +1,23 @@
-use crate::{ledger::{Found, Measurements, StepReason}, nightly::records::{bugs::{self, Reproduced, ReproducerReport}, header::NightHeader, journal::NightJournal, migrate, nights::{earlier::Earlier, past::{PastNight, RECENT_NIGHTS}, stored::Stored}, results::Results, summarize, trust::trusted}};
+use super::*;
+use crate::{
+    ledger::{Found, Measurements, StepReason},
+    nightly::records::{
+        bugs::{self, Reproduced, ReproducerReport},
+        header::NightHeader,
+        journal::NightJournal,
+        migrate,
+        nights::{
+            earlier::Earlier,
+            past::{PastNight, RECENT_NIGHTS},
+            stored::Stored,
+        },
+        results::Results,
+        summarize,
+        trust::trusted,
+    },
+};
 use liveness::Spread;
 use std::path::PathBuf;
-use super::*;
 use tempfile::TempDir;
 
 /// A row, for tests.
@@ -66,8 +82,11 @@ pub fn with_text(text: &str) -> Summary {
     bad.findings = vec![Found { identity, title, reason, ..Found::default() }];
     let mut summary = summary(vec![bad]);
     summary.findings[0].last_seen = Some(text.into());
-    let reproducer =
-        ReproducerReport { archive: "a.zip".into(), plan: text.into(), ..ReproducerReport::default() };
+    let reproducer = ReproducerReport {
+        archive: "a.zip".into(),
+        plan: text.into(),
+        ..ReproducerReport::default()
+    };
     let (identity, title, error) = (text.into(), text.into(), Some(text.into()));
     let triaged = Triaged { identity, title, error, ..Triaged::default() };
     let result = Triaged { reproducer: Some(reproducer), ..triaged };
@@ -127,7 +146,8 @@ fn results_with(header: NightHeader, rows: Vec<Record>) -> (TempDir, Results) {
 fn an_interrupted_nightly_run_can_fail_but_not_pass() {
     use RunOutcome::{Invalid, Known, Unknown, Valid};
     for (outcome, expected) in [(Valid, Unknown), (Known, Unknown), (Invalid, Invalid)] {
-        let summary = summarize::summary(&results_of(vec![row("a", StepReason::Matrix, outcome, None)]).1);
+        let summary =
+            summarize::summary(&results_of(vec![row("a", StepReason::Matrix, outcome, None)]).1);
         assert_eq!((summary.outcome, summary.exit_code == 0), (expected, false));
     }
 }

@@ -1,6 +1,10 @@
 //! Counts how often the run of each known issue has shown it.
 
-use crate::{known::KnownIssue, ledger::{Record, RunOutcome, StepReason}, nightly::settings::NightSettings};
+use crate::{
+    known::KnownIssue,
+    ledger::{Record, RunOutcome, StepReason},
+    nightly::settings::NightSettings,
+};
 use serde::{Deserialize, Serialize};
 
 /// The number of times that a known issue was shown.
@@ -44,8 +48,8 @@ pub fn counted(settings: &NightSettings, nights: &[(&str, &[Record])]) -> Vec<Ti
 
 #[cfg(test)]
 mod tests {
-    use crate::nightly::records::summary::tests::row;
     use super::*;
+    use crate::nightly::records::summary::tests::row;
 
     #[test]
     fn issues_are_counted_over_all_nights() {

@@ -6,9 +6,21 @@
 #[cfg(test)]
 mod tests;
 
-use crate::{CampaignError, agenda::Test, attempts::held::folder::ClustersFolder, ledger::Role, nightly::{records::{folders, nights::past::PastNight, results::Results}, settings::matrix::Matrix}};
+use crate::{
+    CampaignError,
+    agenda::Test,
+    attempts::held::folder::ClustersFolder,
+    ledger::Role,
+    nightly::{
+        records::{folders, nights::past::PastNight, results::Results},
+        settings::matrix::Matrix,
+    },
+};
 use plan::{Plan, config::TransactionMode};
-use run::{client_support::{self, HandshakeError, Response}, interrupt::{Interrupt, Urgency}};
+use run::{
+    client_support::{self, HandshakeError, Response},
+    interrupt::{Interrupt, Urgency},
+};
 use run_directory::RunDirectory;
 use std::{collections::BTreeMap, path::Path, time::Duration};
 

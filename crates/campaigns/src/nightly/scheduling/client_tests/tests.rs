@@ -1,10 +1,17 @@
 //! Which tests a client program gets, and when they run.
 
+use super::*;
+use crate::{
+    ledger::{Record, RunOutcome},
+    nightly::{
+        records::header::NightHeader,
+        scheduling::{agenda_tests::agenda, forecast::Forecast},
+        settings::{NightSettings, Span, swept},
+    },
+};
 use HandshakeError::{Failed, Rejected, Unsupported};
-use crate::{ledger::{Record, RunOutcome}, nightly::{records::header::NightHeader, scheduling::{agenda_tests::agenda, forecast::Forecast}, settings::{NightSettings, Span, swept}}};
 use nemesis::Verb;
 use plan::config::Config;
-use super::*;
 
 const ALL: [&str; 4] =
     ["client-raw-faults", "client-transactions-faults", "client-transactions", "client-raw"];

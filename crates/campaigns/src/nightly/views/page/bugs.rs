@@ -1,9 +1,15 @@
 //! The bugs of the page, each with its state, its files and its command.
 
-use crate::nightly::{records::{bugs::{BugView, State}, summary::Summary}, views::{card::Card, markdown}};
+use super::Places;
+use crate::nightly::{
+    records::{
+        bugs::{BugView, State},
+        summary::Summary,
+    },
+    views::{card::Card, markdown},
+};
 use maud::{Html, html};
 use std::path::Path;
-use super::Places;
 
 /// The files beside an archive, by their extensions.
 const FILES: [(&str, &str); 3] = [("html", "explorer"), ("md", "bug report"), ("zip", "archive")];

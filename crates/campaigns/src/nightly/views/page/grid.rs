@@ -1,10 +1,13 @@
 //! The grid of tests by nights, and the tests that have waited longest.
 
-use crate::{ledger::{Record, Role, RunOutcome}, nightly::records::{nights::past::PastNight, summary::Summary}};
+use super::Places;
+use crate::{
+    ledger::{Record, Role, RunOutcome},
+    nightly::records::{nights::past::PastNight, summary::Summary},
+};
 use maud::{Html, html};
 use report::pages::parts::{self, TableColumn};
 use std::{cmp::Reverse, collections::BTreeMap};
-use super::Places;
 use text::words::counted;
 
 const TESTS_MAX: usize = 200;

@@ -10,13 +10,28 @@ mod places;
 mod tests;
 mod trends;
 
-use crate::{CampaignError, ledger::RunOutcome, nightly::{migrate, records::{folders::{JOURNAL, name_of}, nights::{newest_first, past::{PastNight, RECENT_NIGHTS}}, summary::{self, Summary}, trust}}};
+use crate::{
+    CampaignError,
+    ledger::RunOutcome,
+    nightly::{
+        migrate,
+        records::{
+            folders::{JOURNAL, name_of},
+            nights::{
+                newest_first,
+                past::{PastNight, RECENT_NIGHTS},
+            },
+            summary::{self, Summary},
+            trust,
+        },
+    },
+};
 use maud::{Html, html};
 use places::Places;
+pub use places::Reader;
 use report::pages::{Page, THEME_ONLY, parts};
 use run_directory::{latest, write_whole};
 use std::path::{Path, PathBuf};
-pub use places::Reader;
 
 /// The file's name.
 pub const FILE: &str = "index.html";

@@ -1,13 +1,23 @@
-use crate::{ledger::Record, nightly::records::{bugs::tests::{Folder, failed}, summarize, summary::tests::{results_of, with_text}}};
-use std::fs;
 use super::*;
+use crate::{
+    ledger::Record,
+    nightly::records::{
+        bugs::tests::{Folder, failed},
+        summarize,
+        summary::tests::{results_of, with_text},
+    },
+};
+use std::fs;
 
 #[test]
 fn text_from_servers_and_settings_stays_text() {
     let hostile = "\"'></td></script><img src=x onerror=alert(1)>";
     let mut summary = with_text(hostile);
     summary.settings.targets = vec![hostile.into()];
-    let own = PastNight { began: String::new(), ..PastNight::of_summary(summary.clone(), Path::new(hostile)) };
+    let own = PastNight {
+        began: String::new(),
+        ..PastNight::of_summary(summary.clone(), Path::new(hostile))
+    };
     let page = html(&summary, &[own], Path::new("none"), Reader::OfFolder);
     assert!(page.contains("&lt;img src=x") && !page.contains("<img"), "{page}");
     assert!(!page.contains("<a "), "no path of it becomes a link");
