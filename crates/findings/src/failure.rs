@@ -1,6 +1,6 @@
 //! [`Failure`]: the bug that a run showed, in a form that other runs can be compared with.
 
-use crate::{Finding, RunVerdict, Severity, migrate, ranked};
+use crate::{BugId, Finding, Leeway, RunVerdict, Severity, migrate::EarlierCrashes, ranked};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -10,31 +10,40 @@ use std::collections::BTreeSet;
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Failure {
     pub(crate) severity: Severity,
-    /// An identity without a slash stands for all of its kind.
-    pub(crate) identities: BTreeSet<String>,
-    /// Crashes of which only an earlier release's identity is known.
-    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
-    pub(crate) earlier_crashes: BTreeSet<String>,
+    /// The symptoms of the findings that were equally bad. Any of them is the failure.
+    pub(crate) identities: BTreeSet<BugId>,
+    #[serde(default, skip_serializing_if = "EarlierCrashes::is_empty")]
+    pub(crate) earlier_crashes: EarlierCrashes,
 }
 
 impl Failure {
     /// Returns the failure of a run; `None` if it did not fail.
     pub fn of(findings: &[Finding]) -> Option<Self> {
-        let first = ranked(findings).into_iter().next().filter(|it| it.severity.is_failure())?;
-        let rank = |it: &Finding| (it.is_new_failure(), it.severity);
-        let peers = findings.iter().filter(|it| rank(it) == rank(first));
-        let identities = peers.map(|it| it.identity.clone()).collect();
-        Some(Self { severity: first.severity, identities, earlier_crashes: BTreeSet::new() })
+        let first = ranked(findings).into_iter().next()?;
+        if !first.severity.is_failure() {
+            return None;
+        }
+        let rank = |finding: &Finding| (finding.is_new_failure(), finding.severity);
+        let peers = findings.iter().filter(|finding| rank(finding) == rank(first));
+        Some(Self {
+            severity: first.severity,
+            identities: peers.map(BugId::symptom).collect(),
+            earlier_crashes: EarlierCrashes::default(),
+        })
     }
 
     /// Returns true if the findings of another run show this failure again.
     pub fn recurs_in(&self, findings: &[Finding]) -> bool {
-        findings.iter().any(|it| {
-            it.severity == self.severity
-                && (self.identities.contains(&it.identity)
-                    || self.identities.contains(&it.kind.id())
-                    || self.earlier_crashes.iter().any(|earlier| migrate::names(earlier, it)))
-        })
+        findings.iter().any(|finding| self.recurs_as(finding, &[]))
+    }
+
+    /// Returns true if a finding is this failure again, with some more leeway than a bare kind has.
+    pub fn recurs_as(&self, finding: &Finding, leeway: &[Leeway]) -> bool {
+        let later = BugId::symptom(finding);
+        let leeway = [&[Leeway::AnyDetail], leeway].concat();
+        finding.severity == self.severity
+            && (self.identities.iter().any(|own| own.matches(&later, &leeway))
+                || self.earlier_crashes.include(finding))
     }
 
     /// The verdict of a run that shows nothing else.
@@ -70,11 +79,14 @@ mod tests {
         let (stale, crash) = (found(Kind::OldValue, "a"), found(Kind::Crash, "a"));
         let both = [crash.clone(), stale.clone()];
         assert!(recurs(&both, &stale) && !recurs(&both, &crash));
-        assert_eq!(Failure::of(&both).map(|it| it.verdict()), Some(RunVerdict::Invalid));
+        assert_eq!(Failure::of(&both).map(|failure| failure.verdict()), Some(RunVerdict::Invalid));
         let known = Finding { known: Some("bug".into()), ..stale.clone() };
         let beside_known = [known.clone(), crash.clone()];
         assert!(recurs(&beside_known, &crash) && !recurs(&beside_known, &stale));
-        assert_eq!(Failure::of(&beside_known).map(|it| it.verdict()), Some(RunVerdict::Stuck));
+        assert_eq!(
+            Failure::of(&beside_known).map(|failure| failure.verdict()),
+            Some(RunVerdict::Stuck)
+        );
         assert!(recurs(&[known], &stale));
     }
 

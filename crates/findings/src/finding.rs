@@ -103,6 +103,11 @@ impl Finding {
         self.identity.split_once('/').map(|(_, detail)| detail)
     }
 
+    /// Returns the name of the known bug or issue that it shows, excused or not.
+    pub fn bug_name(&self) -> Option<&str> {
+        self.known.as_deref().or(self.cause.as_deref())
+    }
+
     /// Sets its subject.
     #[must_use]
     pub fn about(self, subject: Option<Subject>) -> Self {

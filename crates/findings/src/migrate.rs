@@ -3,14 +3,51 @@
 //! Such a signature has the file's name without its directories, and the first 16 words of the
 //! message up to any `{`. Each number is `N` there, and each word with a slash is `_`.
 
-use crate::{Failure, Finding, Kind, signature};
+use crate::{BugId, Failure, Finding, Kind, signature};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 const WORDS_MAX: usize = 16;
 
+/// The crashes of a stored failure that have an earlier release's signature. Such a signature cannot
+/// be converted, because it lacks a part of today's.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct EarlierCrashes(BTreeSet<BugId>);
+
+impl EarlierCrashes {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn include(&self, finding: &Finding) -> bool {
+        self.0.iter().any(|earlier| names(earlier.as_str(), finding))
+    }
+}
+
+/// Whether a stored identity may have an earlier release's signature. The default is today's form.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IdentityForm(bool);
+
+impl IdentityForm {
+    /// Returns the form of an identity that an earlier release has stored.
+    pub fn of_earlier(identity: &BugId) -> Self {
+        Self(identity.has_kind(Kind::Crash) || identity.has_kind(Kind::Episode))
+    }
+
+    /// Returns true for today's form, which files leave out.
+    pub fn is_current(&self) -> bool {
+        !self.0
+    }
+
+    /// Returns true if an identity of this form is an earlier name for one of today.
+    pub fn is_earlier_name(self, stored: &BugId, today: &BugId) -> bool {
+        self.0 && is_same_crash(stored.as_str(), today.as_str())
+    }
+}
+
 /// Returns true if an identity that an earlier release stored can be that of a crash of today, or
 /// equals it. The earlier one lacks the file's directories, so it can name several crashes.
-pub fn is_same_crash(earlier: &str, identity: &str) -> bool {
+pub(crate) fn is_same_crash(earlier: &str, identity: &str) -> bool {
     if earlier == identity {
         return true;
     }
@@ -24,17 +61,21 @@ pub fn is_same_crash(earlier: &str, identity: &str) -> bool {
 /// Converts a failure that an earlier release stored, so that it recurs in the same crashes.
 pub fn failure(mut earlier: Failure) -> Failure {
     let (crashes, others): (BTreeSet<_>, _) =
-        earlier.identities.into_iter().partition(|identity| Parts::of(identity).is_some());
+        earlier.identities.into_iter().partition(|identity| Parts::of(identity.as_str()).is_some());
     earlier.identities = others;
-    earlier.earlier_crashes.extend(crashes);
+    earlier.earlier_crashes.0.extend(crashes);
     earlier
 }
 
 /// Returns true if a converted failure is this one, which may know its crashes more exactly.
 pub fn is_same_failure(converted: &Failure, today: &Failure) -> bool {
-    let is_named = |identity: &String| {
+    let is_named = |identity: &BugId| {
         converted.identities.contains(identity)
-            || converted.earlier_crashes.iter().any(|earlier| is_same_crash(earlier, identity))
+            || converted
+                .earlier_crashes
+                .0
+                .iter()
+                .any(|earlier| is_same_crash(earlier.as_str(), identity.as_str()))
     };
     converted.severity == today.severity
         && converted.identities.is_subset(&today.identities)

@@ -2,7 +2,7 @@
 
 use super::Attempt;
 use checker::Validity;
-use findings::{Failure, Finding, Kind, Severity, Standing, standing};
+use findings::{BugId, Failure, Finding, Kind, Leeway, Severity, Standing, standing};
 use judge::Verdict;
 use plan::Plan;
 use serde::{Deserialize, Serialize};
@@ -24,8 +24,7 @@ pub(crate) struct Focus {
     runs_to_end: bool,
     /// True if the clients' history or a crash during their work showed it.
     is_brief: bool,
-    /// True if any anomaly of transactions counts. One bug gives several kinds, and a run on real
-    /// TiKV ends at whichever comes first.
+    /// True if it has [`Leeway::AnyAnomaly`].
     #[serde(default)]
     is_any_anomaly: bool,
 }
@@ -47,33 +46,38 @@ impl Sought {
     }
 
     /// Returns one of a run's bugs, by the identity that the ledger gives it.
-    pub fn named(run: &Verdict, identity: &str) -> Option<Self> {
-        let is_it = |it: &&Finding| registered(it).unwrap_or(&it.identity) == identity;
-        let own: Vec<_> = run.findings.iter().filter(is_it).cloned().collect();
+    pub fn named(run: &Verdict, identity: &BugId) -> Option<Self> {
+        let has_identity = |finding: &&Finding| BugId::of(finding) == *identity;
+        let own: Vec<_> = run.findings.iter().filter(has_identity).cloned().collect();
         // The other anomalies of its history are its symptoms, and any of them may show next time.
-        let all = Self::of(run).filter(|it| own.iter().all(|own| it.is(own)));
-        let are_symptoms = own.iter().all(|it| it.check == judge::OPERATIONS);
-        all.filter(|_| are_symptoms && !own.is_empty()).or_else(|| Self::among(run, &own))
+        if !own.is_empty()
+            && let Some(whole) = Self::of(run)
+            && own.iter().all(|finding| finding.check == judge::OPERATIONS && whole.is(finding))
+        {
+            return Some(whole);
+        }
+        Self::among(run, &own)
     }
 
     fn among(run: &Verdict, findings: &[Finding]) -> Option<Self> {
         let failure = Failure::of(findings)?;
         let first = findings::ranked(findings).into_iter().next()?;
-        let cause = registered(first).cloned().map_or(Cause::New, Cause::Registered);
+        let cause = first.bug_name().map_or(Cause::New, |name| Cause::Registered(name.into()));
         let is_any_anomaly = first.kind == Kind::Isolation && !run.versions.is_empty();
-        let mut it = Self { failure, focus: Focus { cause, is_any_anomaly, ..Focus::default() } };
-        let stops = |own: &&Finding| {
-            own.severity.is_failure() && (own.known.is_none() || it.is_registered())
+        let focus = Focus { cause, is_any_anomaly, ..Focus::default() };
+        let mut sought = Self { failure, focus };
+        let stops_run = |finding: &&Finding| {
+            finding.severity.is_failure() && (finding.known.is_none() || sought.is_registered())
         };
         let (own, others): (Vec<_>, Vec<_>) =
-            run.findings.iter().filter(stops).partition(|own| it.is(own));
-        let first_ns = own.iter().filter_map(|it| it.at_ns).min().unwrap_or(u64::MAX);
-        let is_earlier = |it: &&Finding| {
-            it.check == judge::OPERATIONS || it.at_ns.is_some_and(|ns| ns < first_ns)
+            run.findings.iter().filter(stops_run).partition(|finding| sought.is(finding));
+        let first_ns = own.iter().filter_map(|finding| finding.at_ns).min().unwrap_or(u64::MAX);
+        let is_earlier = |other: &&Finding| {
+            other.check == judge::OPERATIONS || other.at_ns.is_some_and(|at_ns| at_ns < first_ns)
         };
-        it.focus.runs_to_end = !failed_fast(run) && others.iter().any(is_earlier);
-        it.focus.is_brief = own.iter().all(|it| shows_while_clients_work(it, run));
-        Some(it)
+        sought.focus.runs_to_end = !failed_fast(run) && others.iter().any(is_earlier);
+        sought.focus.is_brief = own.iter().all(|finding| shows_while_clients_work(finding, run));
+        Some(sought)
     }
 
     /// Lets a plan end at this failure, and skip what cannot show it. A simulation skips nothing,
@@ -93,17 +97,16 @@ impl Sought {
     pub fn is(&self, finding: &Finding) -> bool {
         match &self.focus.cause {
             Cause::Any => self.is_like(finding),
-            Cause::New => self.is_like(finding) && registered(finding).is_none(),
+            Cause::New => self.is_like(finding) && finding.bug_name().is_none(),
             Cause::Registered(bug) => {
-                registered(finding) == Some(bug) && finding.severity.is_failure()
+                finding.bug_name() == Some(bug.as_str()) && finding.severity.is_failure()
             }
         }
     }
 
     fn is_like(&self, finding: &Finding) -> bool {
-        let is_anomaly = finding.kind == Kind::Isolation && finding.severity.is_failure();
-        self.failure.recurs_in(std::slice::from_ref(finding))
-            || self.focus.is_any_anomaly && is_anomaly
+        let leeway: &[Leeway] = if self.focus.is_any_anomaly { &[Leeway::AnyAnomaly] } else { &[] };
+        self.failure.recurs_as(finding, leeway)
     }
 
     /// Returns true if a finding of any test has the same cause, and not only the same kind.
@@ -113,7 +116,7 @@ impl Sought {
     }
 
     pub fn is_shown_by(&self, attempt: &Attempt) -> bool {
-        attempt.findings().iter().any(|it| self.is(it))
+        attempt.findings().iter().any(|finding| self.is(finding))
     }
 
     /// Returns what an attempt says about it. One that failed otherwise may have stopped before it
@@ -121,17 +124,14 @@ impl Sought {
     pub fn answer(&self, attempt: &Attempt) -> Validity {
         let Ok(judged) = &attempt.judged else { return Validity::Unknown };
         let findings = &judged.findings;
-        let is_whole = judged.ended_early.is_none() && !findings.iter().any(|it| self.is_like(it));
+        let is_whole =
+            judged.ended_early.is_none() && !findings.iter().any(|finding| self.is_like(finding));
         match standing(findings) {
             _ if self.is_shown_by(attempt) => Validity::Invalid,
             Standing::Valid | Standing::Known if is_whole => Validity::Valid,
             _ => Validity::Unknown,
         }
     }
-}
-
-fn registered(finding: &Finding) -> Option<&String> {
-    finding.known.as_ref().or(finding.cause.as_ref())
 }
 
 fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {

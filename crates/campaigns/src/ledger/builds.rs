@@ -58,13 +58,12 @@ impl Builds {
     }
 
     /// Returns for each of several sets how it differs from those that most agree with. Among equally
-    /// many, the last wins. A set without any build is from a release that recorded none.
+    /// many, the last wins.
     pub fn dissenters(all: &[Self]) -> Vec<Option<String>> {
         let change = |one: &Self, other: &Self| {
-            let unrecorded = "an earlier release of jepsen-tikv ran one, and not the other";
             one.difference(other)
                 .map(|[name, own, theirs]| format!("{name} was {own}, instead of {theirs}"))
-                .or((one.is_empty() != other.is_empty()).then(|| unrecorded.into()))
+                .or_else(|| super::migrate::unrecorded_builds(one, other))
         };
         let agreeing =
             |one: &&Self| all.iter().filter(|other| change(one, other).is_none()).count();

@@ -1,8 +1,10 @@
-//! The distinct bugs of one run.
+//! [`Found`]: one of the distinct bugs of a run, and which later failures count as the same.
 
 use super::Warning;
 use explain::bug::Lead;
-use findings::{Finding, Kind, Severity, Standing, Subject, standing};
+use findings::{
+    BugId, Finding, Kind, Leeway, Severity, Standing, Subject, migrate::IdentityForm, standing,
+};
 use judge::Verdict;
 use plan::Plan;
 use run_directory::RunDirectory;
@@ -15,8 +17,7 @@ const EXAMPLE_LINES_MAX: usize = 60;
 /// One bug that a run showed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Found {
-    /// Equal for the same bug across runs.
-    pub identity: String,
+    pub identity: BugId,
     pub title: String,
     pub reason: String,
     /// The parts of that: why its example is wrong, and where the evidence points.
@@ -34,11 +35,10 @@ pub struct Found {
     pub known: bool,
     /// The identity of the failure that a user's known issue excuses.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub covers: Option<String>,
-    /// True for a crash whose identity an earlier release has made, from less of its path.
-    #[serde(default, rename = "vague", skip_serializing_if = "std::ops::Not::not")]
-    pub is_vague: bool,
-    /// Earlier releases did not store it.
+    pub covers: Option<BugId>,
+    #[serde(default, rename = "vague", skip_serializing_if = "IdentityForm::is_current")]
+    pub identity_form: IdentityForm,
+    /// `None` if only its title is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub severity: Option<Severity>,
     /// The command that shows it again.
@@ -50,33 +50,24 @@ pub struct Found {
 }
 
 impl Found {
-    /// Returns the bug of a failed run from a release that stored none.
-    pub(crate) fn unnamed(label: &str, title: &str, reason: &str) -> Self {
-        Self {
-            identity: label.into(),
-            title: title.into(),
-            reason: reason.into(),
-            ..Self::default()
-        }
-    }
-
     /// Returns true if one of the user's known issues excuses it.
     pub(crate) fn is_declared(&self) -> bool {
         self.covers.is_some()
     }
 
     /// Returns the identity that it has in its run's verdict, which knows no declarations.
-    pub(crate) fn undeclared_identity(&self) -> &str {
+    pub(crate) fn undeclared_identity(&self) -> &BugId {
         self.covers.as_ref().unwrap_or(&self.identity)
     }
 
+    /// Returns true if a campaign lists both as one bug. An excused failure is listed separately.
     pub(crate) fn is_same_bug(&self, other: &Self) -> bool {
         self.identity == other.identity && self.known == other.known
     }
 
     /// Returns true if nothing but a reproducer could tell a later failure from it.
     pub(crate) fn is_like(&self, later: &Self) -> bool {
-        self.has_identity_of(later) || self.is_anomaly() && later.is_anomaly()
+        self.has_identity_of(later) || self.identity.matches(&later.identity, &[Leeway::AnyAnomaly])
     }
 
     /// Returns a number that is higher if its run is more informative.
@@ -86,9 +77,10 @@ impl Found {
 
     /// Returns true if a later failure has its identity.
     pub(crate) fn has_identity_of(&self, later: &Self) -> bool {
-        self.identity == later.identity
-            || self.signature().is_some() && self.signature() == later.signature()
-            || self.is_vague && findings::migrate::is_same_crash(&self.identity, &later.identity)
+        let are_crashes = self.is_crash() && later.is_crash();
+        let leeway: &[Leeway] = if are_crashes { &[Leeway::CrashInEpisode] } else { &[] };
+        self.identity.matches(&later.identity, leeway)
+            || self.identity_form.is_earlier_name(&self.identity, &later.identity)
     }
 
     /// Returns true if a later failure of the same bug is only another symptom of it.
@@ -99,39 +91,28 @@ impl Found {
     /// Returns true if its identity is a crash's signature or a bug's name, and not only a kind.
     pub(crate) fn names_cause(&self) -> bool {
         self.known
-            || self.has_kind(Kind::Crash)
-            || self.signature().is_some()
-            || findings::known::named(&self.identity).is_some()
+            || self.identity.has_kind(Kind::Crash)
+            || self.is_crash() && self.identity.signature().is_some()
+            || findings::known::named(self.identity.as_str()).is_some()
     }
 
-    /// Returns the signature of a crash, which is the same in an episode and in any other run.
-    fn signature(&self) -> Option<&str> {
-        let is_crash = self.severity == Some(Severity::Crash)
-            && (self.has_kind(Kind::Crash) || self.has_kind(Kind::Episode));
-        let (_, signature) = self.identity.split_once('/')?;
-        is_crash.then_some(signature)
-    }
-
-    /// Returns true for an anomaly of transactions. One bug gives several of those.
-    pub(crate) fn is_anomaly(&self) -> bool {
-        self.has_kind(Kind::Isolation)
-    }
-
-    pub(crate) fn has_kind(&self, kind: Kind) -> bool {
-        self.identity.split('/').next() == Some(&kind.id())
+    fn is_crash(&self) -> bool {
+        self.severity == Some(Severity::Crash)
     }
 
     /// Returns the bugs among a run's findings, the worst first.
     pub(super) fn all(
         findings: &[Finding],
         judged: &Verdict,
-        (run, plan): (&RunDirectory, Option<&Plan>),
+        run: &RunDirectory,
+        plan: Option<&Plan>,
     ) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
-        for finding in independent(findings).into_iter().filter(|it| !Warning::is_one(it)) {
+        for finding in independent(findings).into_iter().filter(|finding| !Warning::is_one(finding))
+        {
             let command = plan.map_or_default(|plan| replay(finding, run, plan));
             let found = Self { command, ..Self::of(finding, judged) };
-            if !all.iter().any(|it| it.is_same_bug(&found)) {
+            if !all.iter().any(|listed| listed.is_same_bug(&found)) {
                 all.push(found);
             }
         }
@@ -139,30 +120,32 @@ impl Found {
     }
 
     pub(crate) fn of(finding: &Finding, judged: &Verdict) -> Self {
-        let (name, example) = (registered_name(finding), judged.explanation_of(finding));
+        let explanation = judged.explanation_of(finding);
+        let explanation = explanation.as_ref();
         // The anomalies of transactions are one failure, and their first is no name for the others.
-        let named = example.as_ref().filter(|it| {
-            it.title().is_some() || it.findings.len() == 1 && finding.check != judge::OPERATIONS
+        let naming = explanation.filter(|explanation| {
+            explanation.title().is_some()
+                || explanation.findings.len() == 1 && finding.check != judge::OPERATIONS
         });
-        let title = name.cloned().or_else(|| Some(named?.plain_name.clone()));
+        let title = finding.bug_name().or(naming.map(|explanation| &*explanation.plain_name));
         let is_declared =
             finding.known.as_ref().is_some_and(|name| findings::known::named(name).is_none());
         let end_ns = judged.ended_ns.unwrap_or_default();
-        let lead = example.as_ref().map(Lead::of).or_else(|| lead_of_episode(finding, judged));
+        let conclusion = explanation.map(|explanation| explanation.conclusion.clone());
         Self {
-            identity: name.unwrap_or(&finding.identity).clone(),
-            title: title.unwrap_or_else(|| finding.name.clone()),
-            example: example_lines(finding, judged, example.as_ref()),
-            lead,
-            what: example.as_ref().map(|it| it.standalone().to_owned()),
-            why: example.as_ref().map(|it| it.conclusion.clone()).filter(|it| !it.is_empty()),
-            reason: example
-                .filter(|it| it.key.is_some())
-                .map_or_else(|| finding.sentence.clone(), |it| it.in_one_line()),
+            identity: BugId::of(finding),
+            identity_form: IdentityForm::default(),
+            title: title.unwrap_or(&finding.name).into(),
+            example: example_lines(finding, judged, explanation),
+            lead: explanation.map(Lead::of).or_else(|| lead_of_episode(finding, judged)),
+            what: explanation.map(|explanation| explanation.standalone().to_owned()),
+            why: conclusion.filter(|conclusion| !conclusion.is_empty()),
+            reason: match explanation {
+                Some(explanation) if explanation.key.is_some() => explanation.in_one_line(),
+                _ => finding.sentence.clone(),
+            },
             known: finding.known.is_some(),
-            covers: is_declared
-                .then(|| finding.cause.as_ref().unwrap_or(&finding.identity).clone()),
-            is_vague: false,
+            covers: is_declared.then(|| BugId::undeclared(finding)),
             severity: Some(finding.severity),
             command: String::new(),
             before_end: Duration::from_nanos(
@@ -205,26 +188,32 @@ fn example_lines(
     lines
 }
 
-fn registered_name(finding: &Finding) -> Option<&String> {
-    finding.known.as_ref().or(finding.cause.as_ref())
-}
-
 /// The anomalies of one history usually have one cause, so the worst stands for them all.
 /// Diverged replicas come first, because they explain wrong reads. Episodes,
 /// crashes and registered bugs stand for themselves. If anything else fails the run, such as a dead
 /// cluster, it counts too.
 fn independent(findings: &[Finding]) -> Vec<&Finding> {
     let mut all: Vec<&Finding> = findings::bugs(findings).collect();
-    if standing(findings) == Standing::Failed && !all.iter().any(|it| it.is_new_failure()) {
-        all.extend(findings.iter().find(|it| it.is_new_failure() || it.kind == Kind::Unhealthy));
+    if standing(findings) == Standing::Failed && !all.iter().any(|finding| finding.is_new_failure())
+    {
+        all.extend(
+            findings
+                .iter()
+                .find(|finding| finding.is_new_failure() || finding.kind == Kind::Unhealthy),
+        );
     }
-    all.sort_by_key(|it| {
-        (it.severity, it.kind != Kind::Episode, it.kind != Kind::ReplicaDivergence, it.kind)
+    all.sort_by_key(|finding| {
+        (
+            finding.severity,
+            finding.kind != Kind::Episode,
+            finding.kind != Kind::ReplicaDivergence,
+            finding.kind,
+        )
     });
     let mut is_first = true;
-    all.retain(|it| {
-        registered_name(it).is_some()
-            || matches!(it.kind, Kind::Episode | Kind::Crash)
+    all.retain(|finding| {
+        finding.bug_name().is_some()
+            || matches!(finding.kind, Kind::Episode | Kind::Crash)
             || std::mem::take(&mut is_first)
     });
     all

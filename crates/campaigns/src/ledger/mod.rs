@@ -9,6 +9,7 @@ pub(crate) mod builds;
 mod doubt;
 mod effort;
 mod found;
+pub(crate) mod migrate;
 mod objections;
 mod outcome;
 mod record;
@@ -70,7 +71,7 @@ impl Ledger {
     /// The names of the known bugs that have appeared.
     pub fn known_bugs(&self) -> BTreeSet<String> {
         let all = self.records.iter().flat_map(|it| &it.findings);
-        all.filter(|it| it.known).map(|it| it.identity.clone()).collect()
+        all.filter(|it| it.known).map(|found| found.identity.to_string()).collect()
     }
 
     pub fn tally(&self, scope: &Scope) -> Tally {

@@ -154,7 +154,7 @@ impl Record {
         known::withdraw(&mut findings, &policy.fixed, known::Withdrawal::Declared);
         record.outcome = policy.outcome(&findings);
         record.is_stuck = findings::verdict(&findings) == RunVerdict::Stuck;
-        record.findings = Found::all(&findings, judged, (&attempt.run, plan));
+        record.findings = Found::all(&findings, judged, &attempt.run, plan);
         record.warnings = Warning::all(judged);
         record.lacks = Warning::lacks(judged);
         record.undecided_audit = judged.undecided_audit();
@@ -170,14 +170,6 @@ impl Record {
         record.tested = tested.map(|it| request_name(it.topic, &it.name)).collect();
         record.effort = plan.map_or_default(|plan| Effort::of(plan, judged));
         record
-    }
-
-    /// Gives a failed run a bug, if its file is from a release that stored none.
-    pub(crate) fn with_some_bug(mut self, title: &str) -> Self {
-        if self.outcome == RunOutcome::Invalid && self.findings.iter().all(|it| it.known) {
-            self.findings.push(Found::unnamed(&self.label, title, self.reason()));
-        }
-        self
     }
 
     /// Returns the first reason, for a line.

@@ -61,7 +61,7 @@ fn the_anomalies_of_one_history_are_one_bug_and_a_crash_is_another() {
 #[test]
 fn diverged_replicas_stand_for_the_wrong_reads_of_their_run() {
     let bugs = tally(&[&[Kind::OldValue, Kind::Isolation, Kind::ReplicaDivergence]]).bugs;
-    let identities: Vec<_> = bugs.iter().map(|bug| &*bug.found.identity).collect();
+    let identities: Vec<_> = bugs.iter().map(|bug| bug.found.identity.as_str()).collect();
     assert_eq!(identities, ["replica-divergence"]);
 }
 

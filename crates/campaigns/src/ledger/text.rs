@@ -128,7 +128,7 @@ impl Bug {
             seconds => format!(", first after {seconds} s"),
         };
         let title = format!("{title} ({severity}{}{after})", counted(self.runs.len(), "run"));
-        bug_lines((label, &title), known.then_some(identity), command, form)
+        bug_lines((label, &title), known.then_some(identity.as_str()), command, form)
     }
 }
 

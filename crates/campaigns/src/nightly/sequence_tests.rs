@@ -140,7 +140,7 @@ fn matrix() -> Matrix {
 
 fn shows(night: &Path, bug: &str) -> bool {
     let listed = Summary::read(night)
-        .is_some_and(|it| it.findings.iter().any(|it| it.found.identity == bug));
+        .is_some_and(|it| it.findings.iter().any(|it| it.found.identity.as_str() == bug));
     listed && fs::read_to_string(night.join("junit.xml")).is_ok_and(|it| it.contains("<failure"))
 }
 
@@ -287,7 +287,8 @@ impl World {
         for Fact { night, bug, .. } in self.facts.iter().filter(|it| it.run == Run::Failed) {
             assert!(shows(night, bug), "{bug}");
             let rows = Summary::read(night).expect("a summary").rows;
-            let row = rows.iter().find(|it| it.findings.iter().any(|it| it.identity == *bug));
+            let row =
+                rows.iter().find(|it| it.findings.iter().any(|it| it.identity.as_str() == bug));
             assert!(
                 row.and_then(|it| it.archive.as_ref()).is_some_and(|it| night.join(it).is_file())
             );

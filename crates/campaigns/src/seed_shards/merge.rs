@@ -68,14 +68,7 @@ pub(crate) fn joined(shards: &[SeedRecord]) -> (Ledger, Scope) {
     let open = shards.iter().map(|it| it.scope().required).reduce(|all, own| &all & &own);
     let is_incomplete = shards.iter().any(|it| !it.over || it.shard.of as usize > shards.len());
     let mut records: Vec<_> = shards.iter().flat_map(|it| it.ledger().records().to_vec()).collect();
-    // Earlier releases stored only the names of failures, and neither identity nor severity.
-    let bugs = records.iter_mut().flat_map(|it| &mut it.findings);
-    let (named, whole): (Vec<_>, Vec<_>) = bugs.partition(|it| it.severity.is_none());
-    for bug in named {
-        if let Some(same) = whole.iter().find(|it| it.title == bug.title) {
-            bug.clone_from(same);
-        }
-    }
+    crate::ledger::migrate::complete_bugs(&mut records);
     let ledger = records.into_iter().collect();
     (ledger, Scope { required: open.unwrap_or_default(), is_incomplete, ..Scope::default() })
 }

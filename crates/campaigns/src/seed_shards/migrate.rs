@@ -1,7 +1,7 @@
 //! Reads the records of shards that earlier releases stored, or only counted.
 
 use super::{FailedSeed, SeedRecord, UnknownRun};
-use crate::ledger::{Record, RunOutcome};
+use crate::ledger::{Record, RunOutcome, migrate::add_missing_bug};
 use serde::{Deserialize, Deserializer, de::Error};
 use serde_json::{Map, Value, json};
 
@@ -44,7 +44,7 @@ impl SeedRecord {
     pub(super) fn of_numbers(&self) -> Vec<Record> {
         let many = |runs, outcome| Record { runs, outcome, ..Record::default() };
         let failed = |FailedSeed { seed, what, is_invalid, run }| {
-            let record = Record {
+            let mut record = Record {
                 label: what.clone(),
                 seed: Some(seed),
                 run: Some(run),
@@ -52,7 +52,8 @@ impl SeedRecord {
                 reasons: vec![what.clone()],
                 ..many(1, RunOutcome::Invalid)
             };
-            record.with_some_bug(&what)
+            add_missing_bug(&mut record, &what);
+            record
         };
         let unknown = |UnknownRun { gap, reason, run }| Record {
             gap: Some(gap),

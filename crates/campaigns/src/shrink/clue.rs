@@ -52,7 +52,7 @@ impl Clue {
         // A fault that spans the run points at no part of it.
         let brief = || begun().filter(|it| it.requested().is_none_or(|it| !it.is_background()));
         let after_write = written_ns.and_then(|at_ns| brief().find(|it| it.end_ns >= at_ns));
-        let mut own = run.findings.iter().filter(|it| wanted.recurs_in(std::slice::from_ref(it)));
+        let mut own = run.findings.iter().filter(|finding| wanted.recurs_as(finding, &[]));
         let explanation = own.find_map(|finding| run.explanation_of(finding));
         let lead = explanation.as_ref().map_or_default(Lead::of);
         Some(Self {
@@ -72,7 +72,7 @@ fn ms_between(from_ns: u64, to_ns: u64) -> u32 {
 
 /// Returns when the failure first showed, and when the write that it concerns was made.
 fn first_violation(run: &Verdict, wanted: &Failure) -> Option<(u64, Option<u64>)> {
-    let findings = run.findings.iter().filter(|it| wanted.recurs_in(std::slice::from_ref(it)));
+    let findings = run.findings.iter().filter(|finding| wanted.recurs_as(finding, &[]));
     let (of_operations, others): (Vec<_>, Vec<_>) =
         findings.partition(|it| it.check == judge::OPERATIONS);
     // The response counts, because a request may have waited through a whole fault.

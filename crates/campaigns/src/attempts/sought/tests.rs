@@ -101,7 +101,8 @@ fn a_run_goes_on_past_a_lesser_failure_that_came_first() {
 fn a_crash_beside_wrong_data_is_sought_by_itself() {
     let all = [found(Kind::OldValue, judge::OPERATIONS, "a"), found(Kind::Crash, "", "b")];
     let is_each = |identity: &str| {
-        Sought::named(&run_with(&all), identity).map(|it| all.each_ref().map(|own| it.is(own)))
+        Sought::named(&run_with(&all), &identity.into())
+            .map(|it| all.each_ref().map(|own| it.is(own)))
     };
     assert_eq!(is_each("crash/b"), Some([false, true]));
     assert_eq!(is_each("old-value/a"), Some([true, false]));

@@ -17,7 +17,7 @@ use crate::{
         summary::Summary,
     },
 };
-use findings::Kind;
+use findings::{BugId, Kind};
 use run_directory::file_name;
 use std::{collections::BTreeSet, path::Path, sync::Arc};
 
@@ -155,9 +155,11 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         .extend(view.plans.iter().chain([&view.key]).filter_map(|name| saved.get(name)).cloned());
     let view = view.clone();
     // Earlier releases joined all failures that one run had shown.
-    let is_other_bug = |(identity, _): &(String, String)| {
+    let is_other_bug = |(identity, _): &(BugId, String)| {
         let found = Found { identity: identity.clone(), ..Found::default() };
-        found.names_cause() || view.found.names_cause() || found.has_kind(Kind::ReplicaDivergence)
+        found.names_cause()
+            || view.found.names_cause()
+            || found.identity.has_kind(Kind::ReplicaDivergence)
     };
     let (beside, symptoms) = view.symptoms.into_iter().chain(view.beside).partition(is_other_bug);
     let mut bug = Bug {

@@ -3,7 +3,7 @@
 
 use super::bugs::Bug;
 use crate::{
-    ledger::{Record, Role, RunOutcome, Step, StepReason},
+    ledger::{Record, Role, RunOutcome, Step, StepReason, migrate::add_missing_bug},
     nightly::settings::{NightSettings, flag_text::label},
     old_secrets::OldSecrets,
 };
@@ -25,7 +25,7 @@ pub fn take_secrets(settings: &mut NightSettings) -> OldSecrets {
 pub fn complete_row(row: &mut Record, settings: &NightSettings) {
     row.is_stuck |= row.outcome == RunOutcome::Invalid && row.exit_code == Some(STUCK);
     if row.kind.is_run() {
-        *row = std::mem::take(row).with_some_bug("failed run");
+        add_missing_bug(row, "failed run");
     }
     if row.step != Step::default() {
         return;

@@ -36,7 +36,7 @@ pub fn proven(bugs: &Bugs, targets: &Targets) -> Vec<String> {
     };
     let has_returned = |bug: &Bug| bug.returned.is_some() && !bug.shown.found.known;
     let proven = registered(bugs).filter(|bug| has_returned(bug) || has_fix(bug));
-    proven.map(|bug| bug.shown.found.identity.clone()).collect()
+    proven.map(|bug| bug.shown.found.identity.to_string()).collect()
 }
 
 /// Returns the runs of the plans that have not failed on tonight's builds.
@@ -49,12 +49,12 @@ pub fn tests(
     let settings = &header.settings;
     let is_due = |bug: &&Bug| {
         bug.shown.found.known
-            && !header.fixed.contains(&bug.shown.found.identity)
+            && !header.fixed.contains(&bug.shown.found.identity.to_string())
             && header.shard.has_name(bug.key.as_bytes())
     };
     let mut all = Vec::new();
     for bug in registered(bugs).filter(is_due) {
-        let name = &bug.shown.found.identity;
+        let name = bug.shown.found.identity.as_str();
         for (origin, build) in tested_builds(targets) {
             let runs = bug.on(&origin).map_or(0, |target| runs_due(bug, target, &build));
             let space =
@@ -64,7 +64,7 @@ pub fn tests(
             });
             let Some(plan) = fix.and_then(|fix| fix.plan.ok()) else { continue };
             let target = settings.target_name(origin.number);
-            let step = Step::new(Role::KnownIssue { name: name.clone() }, &target);
+            let step = Step::new(Role::KnownIssue { name: name.into() }, &target);
             for number in 1..=runs {
                 let label = format!("{LABEL}{name}.{target}.{number}");
                 all.push(Test::of_plan(label, step.clone(), plan.clone()));
@@ -142,7 +142,7 @@ fn tested_builds(targets: &Targets) -> Vec<(Origin, TestedBuild)> {
 }
 
 fn registered(bugs: &Bugs) -> impl Iterator<Item = &Bug> {
-    bugs.0.values().filter(|bug| Reproducer::is_plan(&bug.shown.found.identity))
+    bugs.0.values().filter(|bug| Reproducer::is_plan(bug.shown.found.identity.as_str()))
 }
 
 #[cfg(test)]

@@ -97,7 +97,7 @@ impl Waiting {
 fn rank(due: &Due) -> impl Ord + use<> {
     let found = &due.bug.shown.found;
     let is_fix = due.row().is_some_and(|row| matches!(row.step.role, Role::Fix { .. }));
-    let is_small = is_fix || found.has_kind(Kind::Episode);
+    let is_small = is_fix || found.identity.has_kind(Kind::Episode);
     let worked_ms = due.row().map(worked_ms);
     (
         found.is_declared(),

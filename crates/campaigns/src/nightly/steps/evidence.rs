@@ -9,6 +9,7 @@ use crate::{
         settings::Keep,
     },
 };
+use findings::BugId;
 use parking_lot::Mutex;
 use run_directory::{RunDirectory, run_archive};
 use std::{
@@ -25,7 +26,7 @@ pub struct Evidence {
     pub keep_all: bool,
     retention: Mutex<Retention>,
     /// For the identity of each bug, the detail of the best run that has its pages.
-    shown: Mutex<BTreeMap<String, usize>>,
+    shown: Mutex<BTreeMap<BugId, usize>>,
 }
 
 impl Evidence {

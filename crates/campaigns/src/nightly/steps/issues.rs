@@ -8,7 +8,7 @@ use crate::{
         settings::NightSettings,
     },
 };
-use findings::{Finding, Kind};
+use findings::{BugId, Finding, Leeway};
 use judge::Verdict;
 use plan::Plan;
 use run_directory::{
@@ -29,7 +29,7 @@ pub struct Issues {
     declared: Vec<KnownIssue>,
     identities: PathBuf,
     /// The identities under which the bugs of each issue show.
-    of_bugs: BTreeMap<String, BTreeSet<String>>,
+    of_bugs: BTreeMap<String, BTreeSet<BugId>>,
 }
 
 impl Issues {
@@ -48,7 +48,7 @@ impl Issues {
     pub fn with_bugs(mut self, bugs: &Bugs) -> Self {
         for Bug { shown, symptoms, .. } in bugs.0.values() {
             if let Some(own) = &shown.found.covers {
-                let all = self.of_bugs.entry(shown.found.identity.clone()).or_default();
+                let all = self.of_bugs.entry(shown.found.identity.to_string()).or_default();
                 all.extend(symptoms.keys().chain([own]).cloned());
             }
         }
@@ -73,12 +73,9 @@ impl Issues {
 
     fn mark_repeated(&self, findings: &mut [Finding], issue: &str) {
         let Some(identities) = self.of_bugs.get(issue) else { return };
-        // One bug gives several anomalies of transactions.
-        let anomaly = Kind::Isolation.id();
-        let has_anomaly = identities.iter().any(|own| own.split('/').next() == Some(&anomaly));
         for finding in findings.iter_mut().filter(|finding| finding.is_new_failure()) {
-            let identity = finding.cause.as_ref().unwrap_or(&finding.identity);
-            if identities.contains(identity) || has_anomaly && finding.kind == Kind::Isolation {
+            let later = BugId::undeclared(finding);
+            if identities.iter().any(|own| own.matches(&later, &[Leeway::AnyAnomaly])) {
                 finding.excuse_as(issue, "this plan repeats its bug");
             }
         }
@@ -166,7 +163,7 @@ mod tests {
         let text = "[[known-issues]]\nname = 'ours'\nfinding = 'old-value'\nfault = 'pause-one'";
         let mut bug = Bug::default();
         bug.shown.found.identity = "ours".into();
-        bug.shown.found.covers = Some(Finding::new(Kind::OldValue, "", "").identity);
+        bug.shown.found.covers = Some(BugId::of(&Finding::new(Kind::OldValue, "", "")));
         let issues = Issues::of(&NightSettings::parse(text).expect("settings"), Path::new(""))
             .with_bugs(&Bugs([("key".into(), bug)].into()));
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");

@@ -43,7 +43,7 @@ impl Due {
             label: format!("triage.{}{suffix}", bug.key),
             key: bug.key.clone(),
             target: target.clone(),
-            identity: bug.shown.found.undeclared_identity().into(),
+            identity: bug.shown.found.undeclared_identity().clone(),
             title: bug.shown.found.title.clone(),
             rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
             ..Triaged::default()

@@ -7,7 +7,7 @@ use crate::{
     nightly::records::{bugs::Triaged, folders},
     shrink::{Runner, episodes},
 };
-use findings::{Finding, Kind, Severity};
+use findings::{BugId, Finding, Kind, Severity};
 use run_directory::{RunDirectory, run_archive, write_whole};
 use std::path::Path;
 
@@ -74,11 +74,11 @@ impl Files<'_> {
     fn name_failures(&self, all: &[Finding], result: &mut Triaged) {
         let is_wrong_data = self.due.bug.shown.found.severity == Some(Severity::WrongData);
         for finding in findings::bugs(all).filter(|finding| finding.is_new_failure()) {
-            let identity = finding.cause.as_ref().unwrap_or(&finding.identity);
+            let identity = BugId::undeclared(finding);
             result.symptoms.insert(identity.clone());
             let is_anomaly = finding.check == judge::OPERATIONS && finding.kind != Kind::Crash;
-            if is_wrong_data && is_anomaly && *identity != result.identity {
-                result.other_names.insert(identity.clone(), finding.name.clone());
+            if is_wrong_data && is_anomaly && identity != result.identity {
+                result.other_names.insert(identity, finding.name.clone());
             }
         }
     }

@@ -17,7 +17,7 @@ use crate::{
     },
     shrink::{JOURNAL, Wanted},
 };
-use findings::Subject;
+use findings::{BugId, Subject};
 use judge::Verdict;
 use plan::Plan;
 use run_directory::{RunDirectory, file_name};
@@ -29,7 +29,7 @@ use std::{
 const SEARCHES: &str = "triage";
 
 /// Begins a search from a run that showed a failure with this identity.
-pub fn begin(identity: &str, run: &RunDirectory, night: &Path) -> Result<Search, CampaignError> {
+pub fn begin(identity: &BugId, run: &RunDirectory, night: &Path) -> Result<Search, CampaignError> {
     let missing = || CampaignError::Unexpected("its run has no verdict with this failure".into());
     let verdict = Verdict::read(run)?.ok_or_else(missing)?;
     let sought = Sought::named(&verdict, identity).ok_or_else(missing)?;

@@ -87,7 +87,7 @@ impl<'a> Card<'a> {
             return;
         }
         // The steps of an episode are its trigger.
-        if !found.has_kind(Kind::Episode) {
+        if !found.identity.has_kind(Kind::Episode) {
             self.add("trigger", diagnosis.trigger_sentence());
         }
         self.add("where", diagnosis.component.map_or("unknown".into(), |own| own.to_string()));

@@ -1,11 +1,8 @@
 //! [`Bugs`]: all records of a folder, and the record that each observation changes. Pure.
 
-use super::{
-    Bug, Observation, OnTarget, Triaged,
-    key::stem,
-    observation::{Event, Sighting},
-};
+use super::{Bug, Observation, OnTarget, Triaged, key::stem, observation::Event, owner};
 use crate::{known::KnownIssue, ledger::Found, nightly::settings::Origin};
+use findings::BugId;
 use std::collections::BTreeMap;
 
 /// All records, by key.
@@ -45,10 +42,10 @@ impl Bugs {
 
     /// Returns true if a saved plan repeats the bug of a declared failure.
     pub fn have_plan_for(&self, found: &Found) -> bool {
-        let names = [&*found.identity, found.undeclared_identity()];
+        let names = [&found.identity, found.undeclared_identity()];
         self.0
             .values()
-            .any(|bug| !bug.plans.is_empty() && names.contains(&&*bug.shown.found.identity))
+            .any(|bug| !bug.plans.is_empty() && names.contains(&&bug.shown.found.identity))
     }
 
     /// Lets the bugs count again that a user had declared as known issues, and no longer does.
@@ -56,7 +53,7 @@ impl Bugs {
         for bug in self.0.values_mut() {
             let reproduced = bug.reproducer.as_mut().map(|own| &mut own.shown.found);
             for found in reproduced.into_iter().chain([&mut bug.shown.found]) {
-                if issues.iter().all(|issue| issue.name != found.identity)
+                if issues.iter().all(|issue| issue.name != found.identity.as_str())
                     && let Some(identity) = found.covers.take()
                 {
                     found.identity = identity;
@@ -87,21 +84,25 @@ impl Bugs {
 
     fn observe(&mut self, observation: &Observation) {
         let origin = &observation.origin;
-        let key = match &observation.event {
-            Event::Shown(sighting) => {
-                let owner = self.owner(sighting, observation).map(|bug| bug.key.clone());
-                Some(owner.unwrap_or_else(|| self.new_key(&sighting.found.identity)))
-            }
-            Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
-            // A shard has given its own keys to the bugs that were new.
-            Event::Triaged(result) => {
-                let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
-                let own = self.on_kind(origin).find(|bug| bug.key == result.key);
-                let own = own.map(|bug| bug.key.clone());
-                own.or_else(|| self.key_of(&result.identity, origin))
-                    .or_else(|| self.on_kind(origin).find(goes_by).map(|bug| bug.key.clone()))
-            }
-        };
+        let key =
+            match &observation.event {
+                Event::Shown(sighting) => {
+                    let owner = owner::among(self.on_kind(origin), sighting, observation);
+                    Some(owner.map_or_else(
+                        || self.new_key(&sighting.found.identity),
+                        |bug| bug.key.clone(),
+                    ))
+                }
+                Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
+                // A shard has given its own keys to the bugs that were new.
+                Event::Triaged(result) => {
+                    let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
+                    let own = self.on_kind(origin).find(|bug| bug.key == result.key);
+                    let own = own.map(|bug| bug.key.clone());
+                    own.or_else(|| self.key_of(&result.identity, origin))
+                        .or_else(|| self.on_kind(origin).find(goes_by).map(|bug| bug.key.clone()))
+                }
+            };
         let Some(key) = key else { return };
         let bug = self.0.remove(&key).unwrap_or_else(|| Bug { key: key.clone(), ..Bug::default() });
         self.0.insert(key.clone(), bug.next(observation));
@@ -133,38 +134,8 @@ impl Bugs {
         }
     }
 
-    /// Returns the record that a failure fits best.
-    fn owner(&self, sighting: &Sighting, observation: &Observation) -> Option<&Bug> {
-        let found = &sighting.found;
-        let fit = |bug: &Bug| {
-            let own = &bug.shown.found;
-            let has_name = own.has_identity_of(found);
-            let is_declared_now = !own.known
-                && found.covers.as_ref() == Some(&own.identity)
-                && bug.shown.last.night != observation.at.night;
-            // One issue can cover several bugs, and each keeps its record.
-            let is_exact = has_name && own.covers == found.covers || is_declared_now;
-            let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
-            let is_symptom = bug.symptoms.contains_key(&found.identity)
-                || bug.is_open() && own.is_anomaly() && found.is_anomaly();
-            let is_candidate = is_exact || has_name || is_symptom && has_trigger && !found.known;
-            let is_stale = bug.is_stale_on(&observation.origin);
-            let is_own_plan = sighting.repeats.as_ref() == Some(&bug.key);
-            is_candidate.then_some((
-                is_exact,
-                has_name,
-                is_own_plan,
-                bug.fixed().is_none(),
-                !is_stale,
-                has_trigger,
-            ))
-        };
-        let fitting = self.on_kind(&observation.origin).filter_map(|bug| Some((fit(bug)?, bug)));
-        fitting.max_by_key(|(fit, bug)| (*fit, &bug.shown.last.began)).map(|(_, bug)| bug)
-    }
-
     /// Returns the key of the bug that last showed with an identity.
-    fn key_of(&self, identity: &str, origin: &Origin) -> Option<String> {
+    fn key_of(&self, identity: &BugId, origin: &Origin) -> Option<String> {
         let alike =
             self.on_kind(origin).filter(|bug| bug.shown.found.undeclared_identity() == identity);
         alike.max_by_key(|bug| &bug.shown.last.began).map(|bug| bug.key.clone())
@@ -179,7 +150,7 @@ impl Bugs {
             .filter(move |bug| bug.targets.is_empty() || bug.targets.iter().any(&is_alike))
     }
 
-    fn new_key(&self, identity: &str) -> String {
+    fn new_key(&self, identity: &BugId) -> String {
         let stem = stem(identity);
         let numbered = (2..=self.0.len() + 1).map(|number| format!("{stem}-{number}"));
         let mut keys = std::iter::once(stem.clone()).chain(numbered);

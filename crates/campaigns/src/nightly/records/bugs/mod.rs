@@ -1,7 +1,7 @@
 //! The bugs of a folder of nightly runs: one stored record for each. Pure.
 //!
-//! The journal of a nightly run gives `observation`s. The `collection` finds the bug to which each
-//! belongs, and `record` returns the next state of that bug. All reports are made from a `view` of
+//! The journal of a nightly run gives `observation`s. The `collection` gives each to its `owner`,
+//! and `record` returns the next state of that bug. All reports are made from a `view` of
 //! the records.
 //!
 //! A crash is known by its signature. Wrong data is known only by its kind, so a failure counts as
@@ -18,6 +18,7 @@ mod model_tests;
 mod moment;
 mod observation;
 mod on_target;
+mod owner;
 mod plans;
 mod record;
 #[cfg(test)]

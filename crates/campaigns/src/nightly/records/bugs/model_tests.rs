@@ -204,7 +204,7 @@ impl World {
         let wanted = bug.passes_wanted(origin, &tested);
         let mut result = Triaged {
             key: bug.key.clone(),
-            identity: bug.shown.found.undeclared_identity().into(),
+            identity: bug.shown.found.undeclared_identity().clone(),
             rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
             tested,
             ..Triaged::default()

@@ -6,6 +6,7 @@ use crate::{
     ledger::{Found, Record, Role, RunOutcome},
     nightly::{records::header::NightHeader, settings::Origin},
 };
+use findings::BugId;
 use plan::config::ServerSetting;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -37,7 +38,7 @@ pub enum Event {
     Shown(Box<Sighting>),
     /// The track record's plan for this known bug did not show it.
     RegisteredPlanPassed {
-        identity: String,
+        identity: BugId,
     },
     Triaged(Box<Triaged>),
 }
@@ -48,7 +49,7 @@ pub struct Sighting {
     pub found: Found,
     pub label: String,
     /// The titles of the run's other bugs, by identity.
-    pub beside: BTreeMap<String, String>,
+    pub beside: BTreeMap<BugId, String>,
     /// The actions of its faults.
     pub actions: BTreeSet<String>,
     pub archive: Option<String>,
@@ -118,7 +119,7 @@ fn events(row: &Record) -> Vec<Event> {
         && row.outcome == RunOutcome::Valid
         && row.findings.is_empty()
     {
-        return vec![Event::RegisteredPlanPassed { identity: name.clone() }];
+        return vec![Event::RegisteredPlanPassed { identity: name.as_str().into() }];
     }
     let is_repeated = matches!(row.step.role, Role::EarlierFailure { .. });
     let sighting = |found: &Found| {
@@ -132,7 +133,7 @@ fn events(row: &Record) -> Vec<Event> {
             plan: if found.known && !found.is_declared() { None } else { row.saved.clone() },
             repeats: if is_repeated { row.saved.clone() } else { None },
             issue: row.step.reproduces().map(Into::into),
-            is_registered_plan: registered == Some(&found.identity),
+            is_registered_plan: registered.is_some_and(|name| name == found.identity.as_str()),
         }))
     };
     row.findings.iter().map(sighting).collect()

@@ -17,6 +17,7 @@ use explain::{
     Trigger,
     bug::{Diagnosis, Failures, Shrunk},
 };
+use findings::BugId;
 use plan::config::ServerSetting;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -41,8 +42,8 @@ pub struct Bug {
     /// The last night in which it showed after it was fixed.
     pub returned: Option<String>,
     /// The other names of its failure, and the other bugs of its runs: titles by identity.
-    pub symptoms: BTreeMap<String, String>,
-    pub beside: BTreeMap<String, String>,
+    pub symptoms: BTreeMap<BugId, String>,
+    pub beside: BTreeMap<BugId, String>,
     /// The known issue that its first run was started to show, or under which its reproducer was found.
     pub issue: Option<String>,
     /// The names of the saved plans that repeat it. Without one, it is no longer looked for.
@@ -160,7 +161,7 @@ impl Bug {
 
     /// Returns the user's known issue that excuses it.
     pub(crate) fn declared_as(&self) -> Option<String> {
-        self.shown.found.is_declared().then(|| self.shown.found.identity.clone())
+        self.shown.found.is_declared().then(|| self.shown.found.identity.to_string())
     }
 
     /// Returns true if a failure has its identity, or is one of its symptoms.

@@ -48,6 +48,10 @@ pub fn declared(issue: &str, identity: &str) -> Record {
     row
 }
 
+fn key(identity: &str) -> String {
+    stem(&identity.into())
+}
+
 pub fn passed() -> Record {
     row("good", StepReason::Matrix, RunOutcome::Valid, Some(0))
 }
@@ -119,7 +123,7 @@ impl Folder {
         if let Some((triage, bug)) = triage.zip(results.store.bugs.0.values().next()) {
             let result = triage(Triaged {
                 key: bug.key.clone(),
-                identity: bug.shown.found.undeclared_identity().into(),
+                identity: bug.shown.found.undeclared_identity().clone(),
                 target: "embedded-1".into(),
                 tested: TestedBuild::of(std::slice::from_ref(&self.build), ""),
                 rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
@@ -128,7 +132,7 @@ impl Folder {
             recorder::triaged(&mut results, result).expect("noted");
         }
         let state = |bug: &BugView| {
-            let key = bug.key.replace(&stem(&bug.found.identity), &bug.found.identity);
+            let key = bug.key.replace(&stem(&bug.found.identity), bug.found.identity.as_str());
             [format!("{key} {}", bug.state.word())]
                 .iter()
                 .chain(&bug.unproven)
@@ -161,7 +165,7 @@ fn passes_add_up_over_nights_and_a_fixed_bug_can_come_back() {
     assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(6))), "a fixed");
     assert_eq!(folder.states(&[], None), "a fixed");
     assert_eq!(folder.on("8.5.8", "d").states(&["a"], Some(&passes(1))), "a back");
-    let bug = &folder.bugs().0[&stem("a")];
+    let bug = &folder.bugs().0[&key("a")];
     assert!(!bug.is_stale_on(&bug.targets[0].origin), "the old proof's passes count no more");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
 }
@@ -243,12 +247,14 @@ fn a_bug_that_is_declared_as_an_issue_keeps_its_record() {
     let mut folder = Folder::with_bug("a");
     folder.night(vec![declared("ours", "a")]);
     let bugs = folder.bugs().0;
-    assert!(bugs.len() == 1 && bugs[&stem("a")].shown.found.known, "{bugs:?}");
+    assert!(bugs.len() == 1 && bugs[&key("a")].shown.found.known, "{bugs:?}");
     let mut undeclared = folder.bugs();
     undeclared.keep_declared(&[]);
-    assert!(undeclared.0.values().all(|bug| bug.is_open() && bug.shown.found.identity == "a"));
+    assert!(
+        undeclared.0.values().all(|bug| bug.is_open() && bug.shown.found.identity.as_str() == "a")
+    );
     let state = folder.on("8.5.7", "b").states(&[], Some(&passes(15)));
-    assert_eq!(state, format!("{} fixed", stem("a")));
+    assert_eq!(state, format!("{} fixed", key("a")));
 }
 
 #[test]
@@ -262,7 +268,7 @@ fn a_bug_that_was_declared_before_it_showed_gets_one_saved_plan() {
         let row = Record { label: label.into(), run: Some(label.into()), ..declared("ours", "a") };
         recorder::ended(&mut results, row).expect("noted");
     }
-    let bug = &folder.bugs().0[&stem("ours")];
+    let bug = &folder.bugs().0[&key("ours")];
     assert!(bug.is_followed() && bug.plans.iter().eq(["first-7"]), "{bug:?}");
 }
 
@@ -271,7 +277,7 @@ fn a_build_from_before_the_bug_proves_no_fix_even_if_it_is_compiled_again() {
     let mut folder = Folder::new();
     folder.on("8.5.7", "monday").night(Vec::new());
     folder.on("8.5.7", "tuesday").states(&["a"], Some(&|it| with_plan(it, "first", ALWAYS)));
-    let record = folder.path().join(format!("failing-plans/bugs/{}.json", stem("a")));
+    let record = folder.path().join(format!("failing-plans/bugs/{}.json", key("a")));
     for (sha256, is_of_earlier_release) in [("", false), ("again", false), ("", true)] {
         if is_of_earlier_release {
             let text = fs::read_to_string(&record).expect("a record");
@@ -295,10 +301,10 @@ fn an_older_record_does_not_undo_a_return() {
     for has_later_night in [false, true] {
         let mut folder = Folder::with_bug("a");
         assert_eq!(folder.on("8.5.8", "b").states(&[], Some(&passes(15))), "a fixed");
-        let record = folder.path().join(format!("failing-plans/bugs/{}.json", stem("a")));
+        let record = folder.path().join(format!("failing-plans/bugs/{}.json", key("a")));
         let mut cached = folder.bugs();
         assert_eq!(folder.on("8.5.9", "c").states(&["a"], None), "a back");
-        let mut bug = cached.0.remove(&stem("a")).expect("a record");
+        let mut bug = cached.0.remove(&key("a")).expect("a record");
         if has_later_night {
             bug.sources_of(&name_of(&folder.night(Vec::new()).folder));
         }
@@ -306,7 +312,7 @@ fn an_older_record_does_not_undo_a_return() {
         fs::write(record, file.to_string()).expect("written");
         let state = folder.states(&[], None);
         assert!(state.starts_with("a not seen: this very build"), "{state}");
-        assert_eq!(folder.bugs().0[&stem("a")].shown.runs, 2);
+        assert_eq!(folder.bugs().0[&key("a")].shown.runs, 2);
     }
 }
 
@@ -314,12 +320,12 @@ fn an_older_record_does_not_undo_a_return() {
 fn a_reproducer_that_a_cache_lacks_is_restored_from_its_journal() {
     let mut folder = Folder::with_bug("a");
     folder.night(vec![failed("crash/b")]);
-    let plan = folder.path().join(format!("failing-plans/{}.plan.json", stem("a")));
+    let plan = folder.path().join(format!("failing-plans/{}.plan.json", key("a")));
     fs::remove_file(&plan).expect("removed");
-    fs::remove_file(folder.path().join(format!("failing-plans/bugs/{}.json", stem("a"))))
+    fs::remove_file(folder.path().join(format!("failing-plans/bugs/{}.json", key("a"))))
         .expect("removed");
     folder.night(Vec::new());
-    assert_eq!(folder.bugs().0[&stem("a")].plan().expect("a reproducer").id, "first");
+    assert_eq!(folder.bugs().0[&key("a")].plan().expect("a reproducer").id, "first");
 
     fs::remove_file(&plan).expect("it was saved again");
     folder.night(Vec::new());
@@ -335,7 +341,7 @@ fn a_bug_that_was_not_seen_leads_to_its_archives_or_else_to_its_saved_plan() {
         Triaged { replay_flags: vec!["--fail-fast".into()], ..result }
     };
     folder.states(&["a"], Some(&with_archive));
-    let first = folder.bugs().0[&stem("a")].first.night.clone();
+    let first = folder.bugs().0[&key("a")].first.night.clone();
     let archives = folder.path().join(&first).join("failing");
     fs::create_dir(&archives).expect("created");
     for name in ["small.zip", "a.zip"] {
@@ -345,7 +351,7 @@ fn a_bug_that_was_not_seen_leads_to_its_archives_or_else_to_its_saved_plan() {
         let summary = summarize::summary(&folder.night(Vec::new()));
         let card = Card::of(&summary.bugs[0], &summary, Path::new("nights/tonight"));
         let text = [card.files, Vec::from_iter(card.command)].concat().join("\n");
-        text.replace(&first, "FIRST").replace(&stem("a"), "KEY")
+        text.replace(&first, "FIRST").replace(&key("a"), "KEY")
     };
     assert_eq!(
         links(),
@@ -388,13 +394,13 @@ fn a_reproducer_replaces_the_saved_plans_and_a_lost_record_keeps_its_key() {
     folder.night(vec![Record { saved: Some("long".into()), ..failed("a") }]);
     folder.states(&["a"], Some(&|it| with_plan(it, "first", ALWAYS)));
     let saved =
-        ["long".into(), stem("a")].map(|name| plans.join(format!("{name}.plan.json")).exists());
+        ["long".into(), key("a")].map(|name| plans.join(format!("{name}.plan.json")).exists());
     assert_eq!(saved, [false, true]);
 
-    let record = plans.join(format!("bugs/{}.json", stem("a")));
+    let record = plans.join(format!("bugs/{}.json", key("a")));
     fs::write(&record, "{").expect("damaged");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
-    assert_eq!(folder.bugs().0[&stem("a")].shown.nights, 3);
+    assert_eq!(folder.bugs().0[&key("a")].shown.nights, 3);
     assert!(record.with_extension("damaged").is_file());
     fs::write(&record, r#"{"format": "jepsen-tikv bug", "version": 2}"#).expect("written");
     assert!(
@@ -440,8 +446,7 @@ fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reprod
         assert!(text.contains(words), "{words}: {text}");
     }
 
-    let first =
-        Triaged { key: stem("diverged"), target: "embedded-1".into(), ..Triaged::default() };
+    let first = Triaged { key: key("diverged"), target: "embedded-1".into(), ..Triaged::default() };
     let mut calm = with_plan(first, "calm", ALWAYS);
     calm.reproducer.as_mut().expect("a reproducer").shrunk = Some(Shrunk::default());
     recorder::triaged(&mut results, calm).expect("noted");

@@ -7,6 +7,7 @@ use crate::{
     statistics::{Comparison, FAILURES, Runs},
 };
 use explain::bug::Shrunk;
+use findings::BugId;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,7 +28,7 @@ pub struct Triaged {
     pub key: String,
     pub target: String,
     /// The bug, as among the findings.
-    pub identity: String,
+    pub identity: BugId,
     pub title: String,
     /// False if the next nightly run continues it.
     pub finished: bool,
@@ -42,10 +43,10 @@ pub struct Triaged {
     pub tested: TestedBuild,
     pub reproducer: Option<ReproducerReport>,
     /// The identities of the failures that the reproducer's run showed together.
-    pub symptoms: BTreeSet<String>,
+    pub symptoms: BTreeSet<BugId>,
     /// The titles of those that are other names of the bug.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) other_names: BTreeMap<String, String>,
+    pub(crate) other_names: BTreeMap<BugId, String>,
     /// The id of the reproducer that the record had, and its runs tonight.
     pub(crate) rechecked_plan: Option<String>,
     pub rechecked: Runs,

@@ -11,6 +11,7 @@ use crate::{
     statistics::Runs,
 };
 use explain::bug::Diagnosis;
+use findings::BugId;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -43,8 +44,8 @@ pub struct BugView {
     #[serde(flatten)]
     pub found: Found,
     pub diagnosis: Diagnosis,
-    pub symptoms: BTreeMap<String, String>,
-    pub beside: BTreeMap<String, String>,
+    pub symptoms: BTreeMap<BugId, String>,
+    pub beside: BTreeMap<BugId, String>,
     pub state: State,
     pub first: Moment,
     pub last: Moment,

@@ -8,7 +8,7 @@ use crate::{
         settings::NightSettings,
     },
 };
-use findings::Kind;
+use findings::migrate::IdentityForm;
 
 /// Gives a summary what its release did not store.
 pub fn complete_summary(summary: &mut Summary) {
@@ -29,7 +29,7 @@ pub fn complete_summary(summary: &mut Summary) {
         summary.skipped = all.filter_map(|(label, why)| skipped(label, why, settings)).collect();
     }
     for bug in &mut summary.bugs {
-        bug.found.is_vague = bug.found.has_kind(Kind::Crash) || bug.found.has_kind(Kind::Episode);
+        bug.found.identity_form = IdentityForm::of_earlier(&bug.found.identity);
         let groups = summary.findings.iter().filter(|group| group.found.is_same_bug(&bug.found));
         bug.last_labels = groups.flat_map(|group| group.runs.clone()).collect();
         bug.last_runs = bug.last_labels.len() as u32;

@@ -78,8 +78,8 @@ pub fn with_text(text: &str) -> Summary {
     (bad.reasons, bad.advice) = (vec![text.into()], Some(text.into()));
     bad.step = Role::Random.into();
     (bad.run, bad.archive) = (Some(text.into()), Some(text.into()));
-    let [identity, title, reason] = [text; 3].map(str::to_owned);
-    bad.findings = vec![Found { identity, title, reason, ..Found::default() }];
+    let [title, reason] = [text; 2].map(str::to_owned);
+    bad.findings = vec![Found { identity: text.into(), title, reason, ..Found::default() }];
     let mut summary = summary(vec![bad]);
     summary.findings[0].last_seen = Some(text.into());
     let reproducer = ReproducerReport {
@@ -92,7 +92,7 @@ pub fn with_text(text: &str) -> Summary {
     let result = Triaged { reproducer: Some(reproducer), ..triaged };
     let bug = &mut summary.bugs[0];
     (bug.state, bug.first.began, bug.first.build) = (State::Ongoing, text.into(), text.into());
-    bug.symptoms.insert(format!("{text} before"), text.into());
+    bug.symptoms.insert(format!("{text} before").into(), text.into());
     bug.beside.clone_from(&bug.symptoms);
     bug.triage = Some(Reproduced { night: "earlier".into(), result });
     bug.unproven = vec![text.into()];

@@ -1,0 +1,33 @@
+//! Completes the records of runs that earlier releases stored, in nightly journals and in shards.
+
+use super::{Builds, Found, Record, RunOutcome};
+
+/// Gives a failed run a bug with this title, if its release stored none.
+pub fn add_missing_bug(record: &mut Record, title: &str) {
+    if record.outcome == RunOutcome::Invalid && record.findings.iter().all(|found| found.known) {
+        record.findings.push(Found {
+            identity: record.label.as_str().into(),
+            title: title.into(),
+            reason: record.reason().into(),
+            ..Found::default()
+        });
+    }
+}
+
+/// Completes each bug of which only the title was stored, from another record with that title.
+pub fn complete_bugs(records: &mut [Record]) {
+    let all = records.iter_mut().flat_map(|record| &mut record.findings);
+    let (titles, complete): (Vec<_>, Vec<_>) = all.partition(|found| found.severity.is_none());
+    for bug in titles {
+        if let Some(same) = complete.iter().find(|found| found.title == bug.title) {
+            bug.clone_from(same);
+        }
+    }
+}
+
+/// Returns the difference between two sets of builds if only one is empty, because its release
+/// recorded none.
+pub fn unrecorded_builds(one: &Builds, other: &Builds) -> Option<String> {
+    (one.is_empty() != other.is_empty())
+        .then(|| "an earlier release of jepsen-tikv ran one, and not the other".into())
+}

@@ -1,0 +1,58 @@
+//! Chooses the record to which a failure belongs, if several have an identity like its own. Pure.
+//!
+//! [`findings::BugId::matches`] compares two identities. A record knows more: the other symptoms of its
+//! bug, the faults that its reproducer needs, and whether it is fixed.
+
+use super::{
+    Bug,
+    observation::{Observation, Sighting},
+};
+
+/// How well a failure fits a record. The fields are compared in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a criterion of an order")]
+struct Fit {
+    /// The identity is the record's. One known issue can cover several bugs, and then the covered
+    /// identity is the record's too.
+    is_exact: bool,
+    has_identity: bool,
+    /// The run had the record's reproducer.
+    is_own_plan: bool,
+    is_unfixed: bool,
+    /// The reproducer has not stopped failing on this target.
+    is_current: bool,
+    /// The run had all the faults that the reproducer needs.
+    has_trigger: bool,
+}
+
+/// Returns the record that a failure fits best, and of equals the one that showed last.
+pub fn among<'a>(
+    bugs: impl Iterator<Item = &'a Bug>,
+    sighting: &Sighting,
+    observation: &Observation,
+) -> Option<&'a Bug> {
+    let fitting = bugs.filter_map(|bug| Some((fit(bug, sighting, observation)?, bug)));
+    fitting.max_by_key(|&(fit, bug)| (fit, &bug.shown.last.began)).map(|(_, bug)| bug)
+}
+
+/// Returns `None` if the failure cannot be this bug.
+fn fit(bug: &Bug, sighting: &Sighting, observation: &Observation) -> Option<Fit> {
+    let own = &bug.shown.found;
+    let found = &sighting.found;
+    let has_identity = own.has_identity_of(found);
+    let is_newly_declared = !own.known
+        && found.covers.as_ref() == Some(&own.identity)
+        && bug.shown.last.night != observation.at.night;
+    let is_symptom =
+        bug.symptoms.contains_key(&found.identity) || bug.is_open() && own.is_like(found);
+    let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
+    let can_be = has_identity || is_newly_declared || is_symptom && has_trigger && !found.known;
+    can_be.then(|| Fit {
+        is_exact: has_identity && own.covers == found.covers || is_newly_declared,
+        has_identity,
+        is_own_plan: sighting.repeats.as_ref() == Some(&bug.key),
+        is_unfixed: bug.fixed().is_none(),
+        is_current: !bug.is_stale_on(&observation.origin),
+        has_trigger,
+    })
+}
