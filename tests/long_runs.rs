@@ -6,8 +6,8 @@ use crate::{
     place::{Place, cluster::Cluster, judgement, latest_verdict, run_in},
 };
 use insta::assert_snapshot;
-use judge::measurements::ended_early::Why;
 use std::path::Path;
+use histories::fault::field::EarlyEnd;
 
 /// Returns the lines of parts.jsonl.
 fn parts(dir: &Path) -> Vec<serde_json::Value> {
@@ -51,7 +51,7 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let said = String::from_utf8_lossy(&said).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
     let early = judgement(&dir.path().join("runs/latest/parts/000001")).ended_early;
-    assert_eq!(early.map(|early| early.why), Some(Why::BrokenPromise), "{said}");
+    assert_eq!(early.map(|early| early.why), Some(EarlyEnd::BrokenPromise), "{said}");
     assert_eq!(parts(dir.path()).len(), 2, "no part follows");
     let judged = run_in(dir.path(), &["-q", "check", "runs/latest/parts/000001"]);
     assert_eq!(judged.status.code(), Some(1));
@@ -128,7 +128,7 @@ fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let (_, count) = run(&format!("count --list --pd {pd}"));
     assert_eq!(code, Some(1), "{said}");
     let part = judgement(&dir.path().join("monitor/findings/000001"));
-    assert_eq!(part.ended_early.map(|early| early.why), Some(Why::BrokenPromise), "{said}");
+    assert_eq!(part.ended_early.map(|early| early.why), Some(EarlyEnd::BrokenPromise), "{said}");
     assert!(!count.contains("jepsen-tikv/"), "{count}");
     assert!(dir.path().join("monitor/findings/000001/report.html").is_file(), "{said}");
     let state = std::fs::read(dir.path().join("monitor/monitor.json")).expect("written");

@@ -6,7 +6,6 @@ use super::front::{Call, Front};
 use crate::place::{Place, tested::is_tested};
 use client::direct::unary;
 use futures::{FutureExt, StreamExt};
-use judge::{Verdict, records::observers::ObserverReport};
 use prost::{Message, bytes::Bytes, encoding};
 use proto::kvrpcpb::{Context, KvPair, LockInfo, ScanRequest, ScanResponse};
 use std::sync::{
@@ -14,6 +13,8 @@ use std::sync::{
     atomic::{AtomicU64, Ordering::Relaxed},
 };
 use tonic::Status;
+use evidence::records::observers::ObserverReport;
+use judge::Verdict;
 
 const DAG: i64 = 103;
 
@@ -159,7 +160,7 @@ fn correct_rows_are_valid_also_behind_a_lock() {
     let holds = |it: &Verdict| is_tested(it) && mock.unlocked.load(Relaxed) > 0;
     let report = run((&place, &front), "coprocessor", holds, 0);
     assert!(report.counts["coprocessor"] >= mock.altered.load(Relaxed), "{report:?}");
-    assert_eq!(report.paths["coprocessor"].end, judge::records::observers::PathEnd::Served);
+    assert_eq!(report.paths["coprocessor"].end, evidence::records::observers::PathEnd::Served);
 }
 
 #[test]

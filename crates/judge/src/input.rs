@@ -5,16 +5,13 @@
 
 use crate::JudgeError;
 use checker::{Collector, History, Model, Options};
-use histories::{
-    Attempt, Event, EventRef, Format, Header, Key, MalformedReason, ReadError, ReadOptions, Shard,
-    Source, import::Conventions, jsonl::Position,
-};
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeSet,
     path::Path,
     sync::{Arc, OnceLock},
 };
+use histories::{Attempt, Event, EventRef, Format, Key, MalformedReason, ReadError, ReadOptions, Shard, Source, import::Conventions, jsonl::Position};
 
 /// Settings for reading and checking a history.
 #[derive(Debug, Clone, Default)]
@@ -82,11 +79,6 @@ pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
         ReadError::Io(_) => JudgeError::UnreadableHistory(error.in_history(history)),
         _ => JudgeError::MalformedHistory(error.in_history(history)),
     }
-}
-
-/// The parts of an imported file that were skipped, in words.
-pub(crate) fn left_out(header: &Header) -> Option<&str> {
-    header.fields.get("left-out")?.as_str()
 }
 
 impl Input<'_> {

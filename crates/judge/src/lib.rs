@@ -17,7 +17,6 @@ pub mod measurements;
 pub mod merge;
 mod migrate;
 pub mod pipeline;
-pub mod records;
 pub mod verdict;
 mod verdict_file;
 

@@ -14,8 +14,6 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The fault that PD must repair.
 pub(crate) const LOSE_STORE: &str = nemesis::Deck::LOSE_STORE;
 
-/// The name of the events.
-const STEP: &str = "liveness";
 const CONTROL_MS_MAX: u64 = 1_000;
 /// The flag of the user's bound for a failover, and the name of its result.
 pub const FAILOVER_MAX: &str = "--failover-max";
@@ -143,15 +141,18 @@ pub struct Wait {
 }
 
 impl Observation {
+    /// The name of the events.
+    pub const NAME: &str = "liveness";
+
     /// The events for the history.
     pub fn events(&self) -> [What; 2] {
-        let event = |value| FaultEvent::read(STEP, value);
+        let event = |value| FaultEvent::read(Self::NAME, value);
         [What::FaultInvoke(event(json!({}))), What::FaultComplete(event(json!(self)))]
     }
 
     /// Reads the completion of such an event. Returns `None` for other events.
     pub fn read(event: &FaultEvent) -> Option<Result<Self, serde_json::Error>> {
-        (event.step.name() == STEP).then(|| Self::deserialize(event.value()))
+        (event.step.name() == Self::NAME).then(|| Self::deserialize(event.value()))
     }
 }
 

@@ -141,7 +141,7 @@ fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
         Kind::Crash => failed_fast(run),
         _ => {
             finding.severity == Severity::WrongData
-                && ![judge::records::audit::NAME, judge::checks::admin::NAME]
+                && ![evidence::records::audit::NAME, judge::checks::admin::NAME]
                     .contains(&&*finding.check)
         }
     }
@@ -149,7 +149,7 @@ fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
 
 /// Returns true if `--fail-fast` ended a run.
 pub fn failed_fast(run: &Verdict) -> bool {
-    run.ended_early.is_some_and(judge::measurements::ended_early::EndedEarly::is_at_violation)
+    run.ended_early.is_some_and(evidence::records::ending::EndedEarly::is_at_violation)
 }
 
 #[cfg(test)]

@@ -168,7 +168,7 @@ impl Parts<'_> {
         interrupt: &Interrupt,
     ) -> Result<Tally, CampaignError> {
         let mut tally = Tally::default();
-        tally.merged.require(judge::checks::requests::of_plan(self.plan));
+        tally.merged.require(evidence::header::Ask::of_plan(self.plan));
         self.append(&serde_json::json!({
             "format": "jepsen-tikv parts", "version": 1, "part-ms": self.part_ms
         }))?;

@@ -3,34 +3,15 @@
 //! A search also records its shrunk findings, which `interleavings` reports. This check adds any
 //! failure that none of them stands for, and any loss that PD does not rule out, as a warning.
 
-use crate::{
-    checks::{
-        check::{Check, Facts, Outcome, announced},
-        interleavings,
-    },
-    records::events,
-};
-use episodes::{
-    FindingReport, Severity,
-    admin::{AdminFinding, Trace},
-};
 use findings::Finding;
-use histories::{EventRef, Header, What, WhatRef};
-use serde::Deserialize;
 use std::collections::BTreeMap;
+use crate::checks::{check::{Check, Facts, Outcome, announced}, interleavings};
+use episodes::{FindingReport, Severity, admin::Trace};
+use evidence::{Header, Record, MalformedRecord};
+use histories::EventRef;
 
-/// The name of the check, of its events, and of the header field that promises them.
+/// The name of the check.
 pub const NAME: &str = crate::verdict::Warning::ADMIN;
-
-/// The events that record a trace.
-pub fn trace_events(trace: &Trace) -> [What; 2] {
-    events(NAME, trace)
-}
-
-/// The events that record a finding.
-pub fn finding_events(finding: &AdminFinding) -> [What; 2] {
-    events(interleavings::ADMIN_FAILED, finding)
-}
 
 #[derive(Default)]
 pub(crate) struct AdminCheck {
@@ -42,7 +23,7 @@ pub(crate) struct AdminCheck {
 
 impl AdminCheck {
     pub fn of(header: &Header) -> Self {
-        Self { is_expected: header.fields.contains_key(NAME), ..Self::default() }
+        Self { is_expected: header.promises(Trace::PROMISE), ..Self::default() }
     }
 }
 
@@ -52,7 +33,7 @@ impl Check for AdminCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, NAME, "a change of the cluster that was read back")
+        announced(header, Trace::PROMISE, "a change of the cluster that was read back")
     }
 
     fn reads_operations(&self) -> bool {
@@ -60,13 +41,12 @@ impl Check for AdminCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        let WhatRef::FaultComplete(it) = event.what else { return Ok(()) };
-        if !self.is_expected || it.step.name() != NAME {
+        if !self.is_expected {
             return Ok(());
         }
-        let trace = Trace::deserialize(it.value()).map_err(|it| it.to_string());
-        let (compared, reports) = (trace.and_then(|it| it.reports()))
-            .map_err(|why| format!("event {}: {NAME}: {why}", event.index))?;
+        let Some(trace) = evidence::read::<Trace>(event).map_err(|error| error.to_string())? else { return Ok(()) };
+        let (compared, reports) =
+            trace.reports().map_err(|why| MalformedRecord::new::<Trace>(event, why).to_string())?;
         // A change that ends its server cannot be read back.
         self.compared += compared + reports.iter().filter(|it| it.crash.is_some()).count() as u64;
         for report in reports {

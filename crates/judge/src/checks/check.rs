@@ -4,15 +4,11 @@
 //! finding for every check that was obliged to have evidence and covered nothing, and passes all
 //! to the stage that applies excuses.
 
-use crate::{
-    Verdict,
-    excuses::{Claim, Operations, Premise, Stage},
-    measurements::{key_count::counted_range, traffic::Traffic},
-    verdict::AuxiliaryKeys,
-};
 use findings::{Coverage, Finding, Kind, Requested, Severity};
-use histories::{EventRef, Header};
 use std::collections::BTreeMap;
+use histories::EventRef;
+use crate::{Verdict, excuses::{Claim, Operations, Premise, Stage}, measurements::traffic::Traffic, verdict::AuxiliaryKeys};
+use evidence::{Header, Promise};
 
 /// The checks that read from the stores after healing.
 const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
@@ -26,7 +22,7 @@ pub(crate) trait Check: Send {
     fn name(&self) -> &'static str;
 
     /// The evidence that a run with this header had to record, as a noun phrase. `None` if it
-    /// promised none, as the runs of releases without this check.
+    /// promised none.
     fn obliged(&self, header: &Header) -> Option<&'static str>;
 
     /// Returns true if its evidence comes from a run that starts a crashed store again, and goes on.
@@ -104,13 +100,13 @@ impl Check for Found {
     }
 }
 
-/// Returns `evidence` if the header has this field.
+/// Returns `evidence` if the header makes this promise.
 pub(crate) fn announced(
     header: &Header,
-    field: &str,
+    promise: Promise,
     evidence: &'static str,
 ) -> Option<&'static str> {
-    header.fields.contains_key(field).then_some(evidence)
+    header.promises(promise).then_some(evidence)
 }
 
 /// What the whole history showed.
@@ -186,7 +182,7 @@ pub(crate) fn conclude(
     let restarts_stores = checks.iter().any(|check| check.restarts_stores());
     let stage = Stage { header, suspensions: traffic.suspensions(), restarts_stores };
     verdict.auxiliary_keys =
-        counted_range(header).map(|range| AuxiliaryKeys::of(&verdict.checked, &range));
+        header.key_count.get().map(|range| AuxiliaryKeys::of(&verdict.checked, range));
     for check in checks {
         let name = check.name();
         let obliged = check.obliged(header);

@@ -1,30 +1,21 @@
 //! A run that `--fail-fast` stopped is never valid, even if its whole history has no failure.
 
-use crate::{
-    OPERATIONS, Verdict,
-    checks::check::{Check, Facts, Outcome, missing},
-    records::quoted,
-};
 use findings::Finding;
-use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+use crate::{OPERATIONS, Verdict, checks::check::{Check, Facts, Outcome, missing}};
+use evidence::{Header, records::ending::FailedFast};
+use histories::EventRef;
 
-pub(crate) const EVENT: &str = "failing-fast";
-
-/// The events of a run that stops at this failure. Wrong operations need none, since every longer
+/// The record of a run that stops at this failure. Wrong operations need none, since every longer
 /// history has them too.
-pub fn stop_events(failure: &Finding) -> impl Iterator<Item = What> + use<> {
-    let event = FaultEvent::read(
-        EVENT.to_owned(),
-        serde_json::json!({ "reason": failure.sentence, "check": failure.check }),
-    );
-    (failure.check != OPERATIONS).then(|| event.pair()).into_iter().flatten()
+pub fn stop_record(failure: &Finding) -> Option<FailedFast> {
+    (failure.check != OPERATIONS).then(|| failure.into())
 }
 
-/// Finds those events. It follows every check that can find a failure.
+/// Finds that record. It follows every check that can find a failure.
 #[derive(Default)]
 pub(crate) struct StopCheck {
     reason: Option<String>,
-    /// The check that found the failure. Earlier releases did not record it.
+    /// The check that found the failure, if that is known.
     check: Option<String>,
 }
 
@@ -42,11 +33,9 @@ impl Check for StopCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == EVENT
-        {
-            self.check = it.value()["check"].as_str().map(str::to_owned);
-            self.reason = Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
+        if let Ok(Some(FailedFast { reason, check })) = evidence::read(event) {
+            self.check = check;
+            self.reason = Some(reason);
         }
         Ok(())
     }

@@ -1,33 +1,14 @@
 //! The end of a run. A history that was interrupted or cut off, or whose faults had to stop, can be
 //! invalid, but never valid.
 
-use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing},
-    measurements::ended_early::EndedEarly,
-    records::quoted,
-};
 use findings::{Finding, Kind};
-use histories::{EventRef, FaultEvent, Header, What, WhatRef};
+use crate::{checks::check::{Check, Facts, Outcome, announced, missing}, measurements::ended_early};
+use evidence::{Header, Record, records::{ending::{RunEnded, FaultsStopped}, tester::TesterFailed}};
+use histories::EventRef;
 
-/// The header field by which a run promises to record its end.
-pub const FIELD: &str = "records-end";
 /// The name of the check.
 pub const NAME: &str = crate::measurements::ended_early::CHECK;
-const EVENT: &str = "run-ended";
-const STOPPED: &str = "faults-stopped";
-/// The event of a run whose driver has panicked.
-pub(crate) const FAILED: &str = "tester-failed";
 pub(crate) const INTERNAL_ERROR: &str = "internal error";
-
-/// The last events of a history.
-pub fn events() -> [What; 2] {
-    FaultEvent::read(EVENT.to_owned(), serde_json::json!({})).pair()
-}
-
-/// The events of a run that stopped injecting faults, because more would not have been safe.
-pub fn stop_events(why: &str) -> [What; 2] {
-    FaultEvent::read(STOPPED.to_owned(), serde_json::json!({ "reason": why })).pair()
-}
 
 /// A finding for a fault of the tester itself.
 pub(crate) fn internal_error(why: &str) -> Finding {
@@ -35,7 +16,7 @@ pub(crate) fn internal_error(why: &str) -> Finding {
         .distinguished_by(INTERNAL_ERROR)
 }
 
-/// Looks for those events.
+/// Looks for the records of the end.
 #[derive(Debug, Default)]
 pub(crate) struct EndCheck {
     has_ended: bool,
@@ -49,7 +30,7 @@ impl Check for EndCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, FIELD, "the end of the run")
+        announced(header, RunEnded::PROMISE, "the end of the run")
     }
 
     fn reads_operations(&self) -> bool {
@@ -57,16 +38,13 @@ impl Check for EndCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let WhatRef::FaultComplete(it) = event.what {
-            let reason = || Some(quoted(it.value()["reason"].as_str().unwrap_or_default()));
-            match it.step.name() {
-                STOPPED => self.why_stopped = reason(),
-                FAILED => self.why_failed = reason(),
-                _ => {}
-            }
+        if let Ok(Some(FaultsStopped { reason })) = evidence::read(event) {
+            self.why_stopped = Some(reason);
         }
-        self.has_ended |=
-            matches!(event.what, WhatRef::FaultComplete(it) if it.step.name() == EVENT);
+        if let Ok(Some(TesterFailed { reason })) = evidence::read(event) {
+            self.why_failed = Some(reason);
+        }
+        self.has_ended |= matches!(evidence::read(event), Ok(Some(RunEnded)));
         Ok(())
     }
 
@@ -74,7 +52,7 @@ impl Check for EndCheck {
         let is_cut = self.obliged(facts.header).is_some() && !self.has_ended;
         let cut = "the history stops before the end of the run: the tester was killed, or the \
                    file was cut off";
-        let interrupted = facts.verdict.ended_early.and_then(EndedEarly::finding);
+        let interrupted = facts.verdict.ended_early.and_then(ended_early::finding);
         let stopped =
             self.why_stopped.map(|why| missing(format!("stopped injecting faults: {why}")));
         let failed = self.why_failed.as_deref().map(internal_error);

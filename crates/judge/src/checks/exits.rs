@@ -7,8 +7,9 @@ use crate::{
     measurements::crashes::ServerCrash,
 };
 use findings::{Finding, Kind, Subject};
-use histories::{EventRef, FaultStep, Header};
 use liveness::Absence;
+use evidence::Header;
+use histories::{EventRef, FaultStep};
 
 pub(crate) const NAME: &str = "processes";
 

@@ -10,18 +10,14 @@ use crate::{
     },
 };
 use findings::{Finding, Kind};
-
-/// The header field by which a run promises to record PD's timestamps.
-pub const TIMESTAMPS_FIELD: &str = "timestamps";
-/// The header field by which a simulation promises to record its recovery.
-pub const RECOVERY_FIELD: &str = "recovery";
+use evidence::Promise;
 
 /// The name of the check of a scenario's results.
 pub const SCENARIO_CHECK: &str = "scenario";
 
 pub(crate) const SCENARIO: OfFacts = OfFacts {
     name: SCENARIO_CHECK,
-    obliged: |header| announced(header, "scenario", "the results of the scenario"),
+    obliged: |header| header.scenario.is_present().then_some("the results of the scenario"),
     outcome: |facts| {
         let results = &facts.verdict.scenario;
         Outcome::of(results.iter().filter_map(of_result)).covering("results", results.len() as u64)
@@ -30,7 +26,7 @@ pub(crate) const SCENARIO: OfFacts = OfFacts {
 
 pub(crate) const RECOVERY: OfFacts = OfFacts {
     name: "recovery",
-    obliged: |header| announced(header, RECOVERY_FIELD, "the recovery after the faults"),
+    obliged: |header| announced(header, Promise::RECOVERY, "the recovery after the faults"),
     outcome: |facts| {
         let looks = u64::from(facts.verdict.recovery.is_some());
         Outcome::of(not_recovered(facts.verdict)).covering("recoveries", looks)
@@ -45,7 +41,7 @@ pub(crate) const CLIENT_CALLS: OfFacts = OfFacts {
 
 pub(crate) const TIMESTAMPS: OfFacts = OfFacts {
     name: "timestamps",
-    obliged: |header| announced(header, TIMESTAMPS_FIELD, "PD's timestamps"),
+    obliged: |header| announced(header, Promise::TIMESTAMPS, "PD's timestamps"),
     outcome: |facts| {
         let given = facts.verdict.timestamps.as_ref().map_or(0, |it| it.given);
         Outcome::of(timestamps(facts.verdict)).covering("timestamps", given)
@@ -54,7 +50,7 @@ pub(crate) const TIMESTAMPS: OfFacts = OfFacts {
 
 pub(crate) const TRANSACTIONS: OfFacts = OfFacts {
     name: "transactions",
-    obliged: |header| announced(header, "transactions", "a read of each key after its last write"),
+    obliged: |header| header.transactions.is_present().then_some("a read of each key after its last write"),
     outcome: |facts| {
         let Some(seen) = facts.verdict.transactions.as_ref() else { return Outcome::default() };
         let claim = |it: Finding| {

@@ -4,65 +4,26 @@
 //! `episodes-run` at the end. Each trace is checked again here. Raw sequences have
 //! `sequence-failed` for their findings.
 
-use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing, vacuous},
-    excuses::{Claim, Premise},
-    measurements::traffic::Window,
-    records::events,
-    verdict::Interleavings,
-};
 use episodes::{Finding, FindingReport, Severity, Totals, admin::AdminFinding, raw::RawFinding};
 use findings::{Kind, Requested, Status, Subject, Topic};
-use histories::{EventRef, Header, What, WhatRef};
-use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
+use crate::{checks::check::{Check, Facts, Outcome, announced, missing, vacuous}, excuses::{Claim, Premise}, measurements::traffic::Window, verdict::Interleavings};
+use evidence::{Header, Promise, MalformedRecord, records::searches::SearchEnded};
+use histories::EventRef;
 
-/// The header field that marks a history of interleavings.
-pub const HEADER_FIELD: &str = "interleave";
-const FAILED: &str = "episode-failed";
-const RAW_FAILED: &str = "sequence-failed";
-pub(crate) const ADMIN_FAILED: &str = "admin-failed";
-const RUN: &str = "episodes-run";
-/// Earlier releases counted an episode whose region change never happened as abandoned, with this
-/// reason.
-const NO_REGION_CHANGE: &str = "PD did not change the region";
 /// The name of the check.
 pub(crate) const INTERLEAVINGS: &str = "interleavings";
-/// Its name for raw sequences, and the header field that marks their history.
-pub const RAW_SEQUENCES: &str = "raw-sequences";
-/// The same for administration.
-pub const ADMIN_SEARCH: &str = "workload-admin";
-
-/// The events that record a finding.
-pub fn finding_events(finding: &Finding) -> [What; 2] {
-    events(FAILED, finding)
-}
-
-/// The events that record a finding of raw sequences.
-pub fn raw_finding_events(finding: &RawFinding) -> [What; 2] {
-    events(RAW_FAILED, finding)
-}
-
-/// Returns true for a history that has the totals of its episodes instead of operations.
-pub(crate) fn lacks_operations(header: &Header) -> bool {
-    is_raw(header) || header.fields.contains_key(ADMIN_SEARCH)
-}
-
-fn is_raw(header: &Header) -> bool {
-    header.fields.contains_key(HEADER_FIELD) && header.fields.contains_key(RAW_SEQUENCES)
-}
-
-/// The events that end a run of episodes.
-pub fn totals_events(totals: &Totals) -> [What; 2] {
-    events(RUN, totals)
-}
+/// Its name for raw sequences.
+pub const RAW_SEQUENCES: &str = Promise::RAW_SEQUENCES.name();
+/// Its name for administration.
+pub const ADMIN_SEARCH: &str = Promise::ADMIN_SEARCH.name();
 
 /// Collects the events of interleavings.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InterleavingFinder {
     is_expected: bool,
     name: &'static str,
-    totals: Option<Totals>,
+    ended: Option<SearchEnded>,
     findings: BTreeMap<u32, Vec<FindingReport>>,
     /// When each of them was last recorded.
     recorded_ns: BTreeMap<u32, u64>,
@@ -70,13 +31,34 @@ pub(crate) struct InterleavingFinder {
 
 impl InterleavingFinder {
     pub(crate) fn of(header: &Header) -> Self {
-        let is_admin = header.fields.contains_key(ADMIN_SEARCH);
-        let of_keys = if is_raw(header) { RAW_SEQUENCES } else { INTERLEAVINGS };
+        let is_admin = header.promises(Promise::ADMIN_SEARCH);
+        let of_keys = if header.is_of_raw_sequences() { RAW_SEQUENCES } else { INTERLEAVINGS };
         Self {
-            is_expected: is_admin || header.fields.contains_key(HEADER_FIELD),
+            is_expected: is_admin || header.promises(Promise::EPISODES),
             name: if is_admin { ADMIN_SEARCH } else { of_keys },
             ..Self::default()
         }
+    }
+
+    fn read(&mut self, event: EventRef<'_>) -> Result<(), MalformedRecord> {
+        let (number, reports) = if let Some(found) = evidence::read::<Finding>(event)? {
+            let reports = found.reports();
+            (found.number(), reports.map_err(|why| MalformedRecord::new::<Finding>(event, why))?)
+        } else if let Some(found) = evidence::read::<RawFinding>(event)? {
+            let reports = found.reports();
+            (found.number(), reports.map_err(|why| MalformedRecord::new::<RawFinding>(event, why))?)
+        } else if let Some(found) = evidence::read::<AdminFinding>(event)? {
+            let reports = found.report().map(Vec::from_iter);
+            (found.number, reports.map_err(|why| MalformedRecord::new::<AdminFinding>(event, why))?)
+        } else {
+            if let Some(ended) = evidence::read(event)? {
+                self.ended = Some(ended);
+            }
+            return Ok(());
+        };
+        self.findings.insert(number, reports);
+        self.recorded_ns.insert(number, event.time_ns);
+        Ok(())
     }
 }
 
@@ -86,9 +68,9 @@ impl Check for InterleavingFinder {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        [HEADER_FIELD, ADMIN_SEARCH]
-            .iter()
-            .find_map(|it| announced(header, it, "the end of every episode"))
+        [Promise::EPISODES, Promise::ADMIN_SEARCH]
+            .into_iter()
+            .find_map(|promise| announced(header, promise, "the end of every episode"))
     }
 
     fn reads_operations(&self) -> bool {
@@ -104,37 +86,7 @@ impl Check for InterleavingFinder {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        let (true, WhatRef::FaultComplete(it)) = (self.is_expected, event.what) else {
-            return Ok(());
-        };
-        let malformed = |why: String| format!("event {}: {}: {why}", event.index, it.step.name());
-        match it.step.name() {
-            RUN => {
-                self.totals =
-                    Some(Totals::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?);
-            }
-            FAILED => {
-                let finding =
-                    Finding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
-                self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
-                self.recorded_ns.insert(finding.number(), event.time_ns);
-            }
-            RAW_FAILED => {
-                let finding =
-                    RawFinding::deserialize(it.value()).map_err(|it| malformed(it.to_string()))?;
-                self.findings.insert(finding.number(), finding.reports().map_err(malformed)?);
-                self.recorded_ns.insert(finding.number(), event.time_ns);
-            }
-            ADMIN_FAILED => {
-                let finding = AdminFinding::deserialize(it.value())
-                    .map_err(|it| malformed(it.to_string()))?;
-                self.findings
-                    .insert(finding.number, Vec::from_iter(finding.report().map_err(malformed)?));
-                self.recorded_ns.insert(finding.number, event.time_ns);
-            }
-            _ => {}
-        }
-        Ok(())
+        if self.is_expected { self.read(event).map_err(|error| error.to_string()) } else { Ok(()) }
     }
 
     fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
@@ -153,8 +105,8 @@ impl Check for InterleavingFinder {
                 is_stall.then_some(Premise::Awake(Window { begin_ns, end_ns })),
             )
         };
-        let found = reports.iter().map(claim).chain(gap(self.totals.as_ref()).map(Claim::from));
-        let totals = self.totals.clone().unwrap_or_default();
+        let found = reports.iter().map(claim).chain(gap(self.ended.as_ref()).map(Claim::from));
+        let totals = self.ended.clone().unwrap_or_default().totals;
         let mut outcome = Outcome::claiming(found).covering("episodes", totals.episodes);
         outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
         outcome.reporting(|verdict| {
@@ -206,18 +158,18 @@ fn path_result((path, figure): (&str, String), reports: &[FindingReport]) -> Req
 }
 
 /// Returns the reason why the episodes do not show enough.
-fn gap(totals: Option<&Totals>) -> Option<findings::Finding> {
-    let Some(totals @ Totals { episodes, incomplete, trouble, stopped_by, .. }) = totals else {
+fn gap(ended: Option<&SearchEnded>) -> Option<findings::Finding> {
+    let Some(SearchEnded { totals, unchecked_because }) = ended else {
         return Some(missing("the run of episodes did not end"));
     };
+    let Totals { episodes, incomplete, trouble, stopped_by, .. } = totals;
     let why = trouble.as_ref().map_or_default(|why| format!(": {why}"));
     let were = if *episodes == 1 { "episode was" } else { "episodes were" };
     let counts = format!("{episodes} {were} checked, and {incomplete} did not end{why}");
-    let dropped = totals.abandoned_because.as_ref().filter(|it| it.starts_with(NO_REGION_CHANGE));
     match stopped_by {
         Some(why) => Some(missing(format!("the run of episodes stopped early: {why}"))),
         None if *incomplete > 0 => Some(missing(counts)),
-        None if dropped.is_some() => dropped.map(missing),
+        None if unchecked_because.is_some() => unchecked_because.as_ref().map(missing),
         None if *episodes == 0 => Some(vacuous("no episode was checked")),
         None => totals.unused_paths.first().map(|path| {
             vacuous(format!("the read path {path} never took effect; try a longer --time"))

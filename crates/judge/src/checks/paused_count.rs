@@ -3,14 +3,12 @@
 //!
 //! This check demands that it happened. A wrong count is found by the check of the operations.
 
-use crate::{
-    checks::check::{Check, Facts, Outcome, announced, vacuous},
-    measurements::key_count::{CountFinder, KeyCounts},
-};
-use histories::{EventRef, FaultStep, Header, WhatRef, cluster_sample::ProcessWord};
 use plan::workload::key_range::CountedRange;
+use evidence::{records::key_counts::KeyCounts, Header};
+use histories::{EventRef, FaultStep, WhatRef, cluster_sample::ProcessWord};
+use crate::{checks::check::{Check, Facts, Outcome, vacuous}, measurements::key_count::CountFinder};
 
-/// The name of the check, and the header field that holds its range of keys.
+/// The name of the check.
 pub const NAME: &str = "paused-count";
 
 /// Looks for both counts within one confirmed pause.
@@ -24,7 +22,7 @@ pub(crate) struct PausedCount {
 
 impl PausedCount {
     pub fn of(header: &Header) -> Self {
-        let range = header.fields.get(NAME).and_then(|it| serde_json::from_value(it.clone()).ok());
+        let range = header.paused_count.get().cloned();
         Self { range, paused_stores: 0, during_pause: None, counts: None }
     }
 }
@@ -35,7 +33,7 @@ impl Check for PausedCount {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, NAME, "both counts of the keys during a pause")
+        header.paused_count.is_present().then_some("both counts of the keys during a pause")
     }
 
     fn reads_operations(&self) -> bool {

@@ -7,10 +7,11 @@ use crate::{
     excuses::{Claim, Premise},
 };
 use findings::{Kind, Subject, excuse::Ground};
-use histories::{EventRef, Header};
 use liveness::{Absence, Checker, Context, Examined, Exceeded};
+use histories::EventRef;
+use evidence::{Header, Promise};
 
-/// The name of the check, and the header field that announces it.
+/// The name of the check.
 pub const LIVENESS: &str = "liveness";
 
 /// Collects the observations of liveness.
@@ -23,7 +24,7 @@ impl Check for LivenessCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, LIVENESS, "the results of the liveness checks")
+        announced(header, Promise::LIVENESS, "the results of the liveness checks")
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
@@ -69,11 +70,10 @@ fn context(facts: &Facts<'_>) -> Context {
     context.absences = facts.exits().chain(stopped.map(|it| Absence::stopped(it))).collect();
     context.confirmed_ns = Some(measured.confirmed_faults().map(|it| it.seen.begin_ns).collect());
     context.suspensions_ns = facts.traffic.suspensions().all();
-    let planned = facts.header.fields.get("planned").and_then(|it| it.as_object());
-    for (name, count) in planned.into_iter().flatten() {
-        let seen = measured.confirmed_faults().filter(|it| it.seen.name == *name);
-        if Some(seen.count() as u64) < count.as_u64() {
-            context.ineffective.push(name.clone());
+    for (name, count) in facts.header.planned.counts() {
+        let seen = measured.confirmed_faults().filter(|it| it.seen.name == name);
+        if (seen.count() as u64) < count {
+            context.ineffective.push(name);
         }
     }
     context

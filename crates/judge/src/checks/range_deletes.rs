@@ -1,22 +1,14 @@
 //! A transactional range delete removes every version and lock inside its range, and nothing outside.
 
-use crate::{
-    checks::check::{Check, Facts, Found as FoundSoFar, Outcome, announced, violation},
-    records,
-};
 use findings::Finding;
-use histories::{EventRef, Header, What, WhatRef};
-use serde::Deserialize;
 use transactions::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
+use crate::checks::check::{Check, Facts, Found as FoundSoFar, Outcome, announced, violation};
+use evidence::{Header, Record};
+use histories::EventRef;
 
-/// The name of the check, of its events, and of the header field that promises them.
-pub const NAME: &str = "range-deletes";
+/// The name of the check.
+pub const NAME: &str = DeletedRange::NAME;
 const FINDINGS_MAX: usize = 3;
-
-/// Returns the events that store one range delete.
-pub fn events(deleted: &DeletedRange) -> [What; 2] {
-    records::events(NAME, deleted)
-}
 
 #[derive(Debug, Default)]
 pub(crate) struct RangeDeleteCheck {
@@ -27,7 +19,7 @@ pub(crate) struct RangeDeleteCheck {
 
 /// Says what is wrong with a range delete.
 fn flaw(DeletedRange { start, end, error, keys }: &DeletedRange) -> Option<String> {
-    // Earlier releases did not repeat such a delete.
+    // A delete whose outcome is undetermined may not have been applied.
     let may_be_lost = error.as_deref().is_some_and(is_undetermined);
     let of_key = |KeyAfterwards { key, written, found, .. }: &KeyAfterwards| {
         Some(match (found, (start..end).contains(&key)) {
@@ -52,7 +44,7 @@ impl Check for RangeDeleteCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, NAME, "a completed range delete")
+        announced(header, DeletedRange::PROMISE, "a completed range delete")
     }
 
     fn reads_operations(&self) -> bool {
@@ -60,11 +52,7 @@ impl Check for RangeDeleteCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == NAME
-        {
-            let deleted = DeletedRange::deserialize(it.value())
-                .map_err(|error| format!("event {}: {NAME}: {error}", event.index))?;
+        if let Some(deleted) = evidence::read::<DeletedRange>(event).map_err(|error| error.to_string())? {
             self.ranges += 1;
             self.locks += deleted.keys.iter().filter(|it| it.was_locked).count() as u64;
             let flaw = flaw(&deleted).filter(|_| self.findings.len() < FINDINGS_MAX);

@@ -3,16 +3,10 @@
 //! Replicas that differ make a run invalid, and a replica or range that was not compared makes it
 //! unknown at best.
 
-use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing},
-    excuses::{Claim, Premise},
-    records::migrate,
-};
 use findings::{Finding, Kind};
-use histories::{
-    EventRef, FaultStep, Header,
-    fault::{ReplicaComparison, field},
-};
+use crate::{checks::check::{Check, Facts, Outcome, announced, missing}, excuses::{Claim, Premise}};
+use histories::{EventRef, FaultStep, fault::{ReplicaComparison, field}};
+use evidence::{Header, Promise};
 
 pub(crate) const CHECK: ReplicaCheck = ReplicaCheck { is_damaged: false };
 
@@ -27,7 +21,7 @@ impl Check for ReplicaCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, "replica-comparison", "the comparison of replicas")
+        announced(header, Promise::REPLICA_COMPARISON, "the comparison of replicas")
     }
 
     fn reads_operations(&self) -> bool {
@@ -70,7 +64,9 @@ fn outcome(facts: &Facts<'_>) -> Outcome {
     });
     let nothing =
         (comparison.regions == 0).then(|| claim("no region's replicas were compared".into(), None));
-    let is_required = !migrate::had_nothing_to_compare(facts.header, comparison);
+    // With one replica of each region, only an unreadable store is a gap.
+    let is_required = !facts.header.cluster.is_unreplicated
+        || comparison.not_compared.iter().any(|range| range.store.is_some());
     let claims = skipped.chain(nothing).filter(|_| is_required).collect();
     Outcome { claims, ..Outcome::of(divergence(comparison)) }
         .covering("replicas", comparison.replicas)

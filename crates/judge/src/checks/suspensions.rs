@@ -4,20 +4,9 @@
 //! liveness checks leave them out of their measurements. This check keeps a run that slept through
 //! its test from being valid.
 
-use crate::{
-    checks::check::{Check, Facts, Outcome, vacuous},
-    measurements::traffic::{
-        Window,
-        awake::{BEGIN, EVENT},
-    },
-};
-use histories::{FaultEvent, Header, What};
 use std::collections::BTreeSet;
-
-/// The events of a suspension that began at this time, and ends with them.
-pub fn events(begin_ns: u64) -> [What; 2] {
-    FaultEvent::read(EVENT.to_owned(), serde_json::json!({ BEGIN: begin_ns })).pair()
-}
+use evidence::Header;
+use crate::{checks::check::{Check, Facts, Outcome, vacuous}, measurements::traffic::Window};
 
 /// It follows the check of episodes.
 pub(crate) struct SuspensionCheck;
@@ -67,7 +56,7 @@ mod tests {
     const SECOND: u64 = 1_000_000_000;
 
     fn suspended(from_s: u64, to_s: u64) -> Vec<Value> {
-        nemesis(to_s, EVENT, json!({ BEGIN: from_s * SECOND }))
+        nemesis(to_s, "tester-suspended", json!({ "begin_ns": from_s * SECOND }))
     }
 
     #[test]

@@ -3,56 +3,45 @@
 //! Each demands only what the history's header announces. If the successes are few because the
 //! attempts failed, `client` finds that, and these findings are dismissed.
 
-use crate::{
-    checks::{
-        check::{
-            FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, announced, missing, never_worked, vacuous,
-        },
-        interleavings::lacks_operations,
-    },
-    excuses::{Claim, Premise},
-    measurements::traffic::OutcomeCounts,
-};
-use histories::{Header, fault::ModeEffect};
+use histories::fault::ModeEffect;
+use crate::{checks::{check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous}, interleavings::lacks_operations}, excuses::{Claim, Premise}, measurements::traffic::OutcomeCounts};
 
 /// A run with fewer successes per client than this tested nothing.
 const OK_PER_CLIENT_MIN: u64 = 10;
 
 /// The name of transactions among the operations.
 pub(crate) const TRANSACTION: &str = "txn";
-/// The header field that counts the modes whose effect a run promises to record.
-pub const MODES_FIELD: &str = "modes";
 
 pub(crate) const TRAFFIC: OfFacts = OfFacts {
     name: "traffic",
-    obliged: |header| (!lacks_operations(header)).then_some("successful operations"),
+    obliged: |header| (!header.lacks_operations()).then_some("successful operations"),
     outcome: traffic,
 };
 
 pub(crate) const FAULTS: OfFacts = OfFacts {
     name: "faults",
-    obliged: |header| has_faults(header).then_some("a confirmed fault"),
+    obliged: |header| header.has_faults().then_some("a confirmed fault"),
     outcome: faults,
 };
 
 pub(crate) const KEY_COUNT: OfFacts = OfFacts {
     name: "key-count",
-    obliged: |header| announced(header, "key-count", "both counts of the keys"),
+    obliged: |header| header.key_count.is_present().then_some("both counts of the keys"),
     outcome: key_count,
 };
 
 pub(crate) const MODES: OfFacts = OfFacts {
     name: "modes",
-    obliged: |header| announced(header, MODES_FIELD, "the effect of each requested mode"),
+    obliged: |header| header.modes.is_present().then_some("the effect of each requested mode"),
     outcome: modes,
 };
 
 fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
-    if lacks_operations(header) {
+    if header.lacks_operations() {
         return Outcome::default();
     }
     let (mut reasons, ok) = (Vec::new(), traffic.ok_before_probe());
-    if let Some(clients) = header.fields.get("concurrency").and_then(serde_json::Value::as_u64) {
+    if let Some(clients) = header.concurrency.get() {
         let least = clients.saturating_mul(OK_PER_CLIENT_MIN);
         if ok < least {
             let noun = if ok == 1 { "operation" } else { "operations" };
@@ -78,10 +67,6 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
     Outcome::of(reasons.into_iter().map(vacuous)).covering("successes", ok)
 }
 
-fn has_faults(header: &Header) -> bool {
-    header.fields.get("nemesis").and_then(|it| it.as_array()).is_some_and(|it| !it.is_empty())
-}
-
 fn faults(Facts { header, verdict, traffic, .. }: &Facts<'_>) -> Outcome {
     let confirmed = verdict.confirmed_faults().count() as u64;
     let reason = if confirmed == 0 {
@@ -91,12 +76,12 @@ fn faults(Facts { header, verdict, traffic, .. }: &Facts<'_>) -> Outcome {
         let is_idle = !verdict.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
         is_idle.then_some("no fault had both a request during it and a success during or after it")
     };
-    Outcome::of(reason.filter(|_| has_faults(header)).map(vacuous)).covering("faults", confirmed)
+    Outcome::of(reason.filter(|_| header.has_faults()).map(vacuous)).covering("faults", confirmed)
 }
 
 fn key_count(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
     let counts = [verdict.key_counts.before, verdict.key_counts.after];
-    let is_unfinished = header.fields.contains_key("key-count") && counts.contains(&None);
+    let is_unfinished = header.key_count.is_present() && counts.contains(&None);
     let unfinished = "the key count did not finish, so lost keys could go undetected";
     Outcome::claiming(
         is_unfinished.then(|| Claim::new(missing(unfinished), [Premise::FINAL_READS])),
@@ -109,14 +94,14 @@ fn modes(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
     let unused = seen.iter().filter(|mode| mode.times == 0);
     // A replica rightly refuses every stale read that is newer than its safe-ts.
     let staleness =
-        header.fields.get("transactions").and_then(|it| it["read-staleness-ms"].as_u64());
+        header.read_staleness_ms();
     let unused = unused.map(|ModeEffect { name, tries, .. }| match tries {
         Some(tries @ FRUITLESS_ATTEMPTS..) if staleness.is_none_or(|ms| ms == 0) => {
             never_worked(name, format!("{name} never took effect in {tries} attempts"))
         }
         _ => vacuous(format!("{name} never took effect")),
     });
-    let promised = header.fields.get(MODES_FIELD).and_then(serde_json::Value::as_u64);
+    let promised = header.modes.get().copied();
     let unrecorded = (promised > Some(seen.len() as u64))
         .then(|| missing("the history does not say whether each requested mode took effect"));
     Outcome::of(unused.chain(unrecorded)).covering("modes", seen.len() as u64)

@@ -10,9 +10,12 @@ use explain::{
     timeline::{Recording, Timeline},
 };
 use findings::{Finding, Kind, Severity};
-use histories::{Attempt, EventRef, Header, Key, OperationRef, Process, WhatRef};
 use run_directory::RunDirectory;
 use std::{borrow::Cow, collections::BTreeSet, path::Path};
+use histories::{Attempt, EventRef, Key, OperationRef, Process, WhatRef};
+use evidence::{Header, header::Ask};
+use plan::{options::Evidence, config::ClientName};
+use transactions::TransactionOption;
 
 /// A timeline has all operations of a history of up to this many.
 const OPERATIONS_MAX: usize = Collector::HELD_CALLS;
@@ -165,16 +168,15 @@ pub(crate) fn add(
 
 /// Returns true if a header shows that no transaction used async commit or 1PC.
 fn is_two_phase(header: &Header) -> bool {
-    let field = |name| header.fields.get(name).unwrap_or(&serde_json::Value::Null);
-    let options =
-        [transactions::TransactionOption::AsyncCommit, transactions::TransactionOption::OnePc];
-    let is_drawn =
-        |it: &serde_json::Value| options.iter().any(|own| it["shown-by"]["option"] == own.name());
-    ["direct", "tikv-client"].iter().any(|it| field("client") == it)
-        && ["async-commit", "one-pc"].iter().all(|it| field("transactions")[it] == false)
-        && field(crate::checks::requests::REQUESTS)
-            .as_array()
-            .is_some_and(|it| !it.iter().any(is_drawn))
+    let options = [TransactionOption::AsyncCommit, TransactionOption::OnePc];
+    let enables_one = |goal: &Ask| match &goal.shown_by {
+        Evidence::Option(name) => options.iter().any(|option| option.name() == name),
+        _ => false,
+    };
+    matches!(header.client.get(), Some(ClientName::Direct | ClientName::TikvClient))
+        && header.commits_early() == Some(false)
+        && header.requests.is_present()
+        && header.requests.get().is_some_and(|goals| !goals.iter().any(enables_one))
 }
 
 /// The keys with wrong data, and an even sample of the others. None if no data is wrong.

@@ -2,51 +2,10 @@
 //!
 //! Clients' anomalies are found only after the run, so the history records when each episode began.
 
-use crate::{
-    Verdict,
-    records::{
-        self,
-        observers::{ObserverFinding, ObserverFindingKind},
-    },
-};
 use checker::FindingRole;
-use histories::{EventRef, What, WhatRef, jsonl::Text};
-use serde::{Deserialize, Serialize};
-use serde_json::Value;
-
-const EVENT: &str = "raft-episode";
-
-/// An episode in the key range `[start, end)`.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct RaftEpisode {
-    start: Text,
-    end: Text,
-    /// The steps as a plan has them.
-    steps: Vec<Value>,
-}
-
-impl RaftEpisode {
-    /// An episode with these steps of a plan.
-    pub fn new((start, end): (Text, Text), steps: &[impl Serialize]) -> Self {
-        let steps = steps.iter().filter_map(|it| serde_json::to_value(it).ok()).collect();
-        Self { start, end, steps }
-    }
-
-    /// The events that record its beginning.
-    pub fn events(&self) -> [What; 2] {
-        records::events(EVENT, self)
-    }
-}
-
-/// Returns the steps of an episode without the punctuation of JSON.
-pub fn described(steps: &[impl Serialize]) -> String {
-    let step = |step| {
-        let json = serde_json::to_string(step).unwrap_or_default();
-        let words = json.split(|it| "{}[]\",:".contains(it)).filter(|it| !it.is_empty());
-        words.filter(|it| !["action", "messages"].contains(it)).collect::<Vec<_>>().join(" ")
-    };
-    steps.iter().map(step).collect::<Vec<_>>().join("; ")
-}
+use crate::Verdict;
+use evidence::records::{observers::{ObserverFinding, ObserverFindingKind}, raft_episode::{RaftEpisode, described}};
+use histories::{EventRef, jsonl::Text};
 
 /// Collects the episodes, each with the time of its beginning.
 #[derive(Debug, Default)]
@@ -95,11 +54,7 @@ impl EpisodeFinder {
 
     /// The error says why the event is malformed.
     pub(crate) fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == EVENT
-        {
-            let episode = RaftEpisode::deserialize(it.value())
-                .map_err(|error| format!("event {}: {EVENT}: {error}", event.index))?;
+        if let Some(episode) = evidence::read(event).map_err(|error| error.to_string())? {
             self.0.push((event.time_ns, episode));
         }
         Ok(())

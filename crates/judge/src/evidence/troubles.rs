@@ -1,6 +1,5 @@
 //! Gives each finding outside the operations what its check knows about it, for [`explain`].
 
-use crate::{Verdict, measurements::crashes::ServerCrash, records::named::Named};
 use episodes::Party;
 use explain::{
     Awaited, Component, Detail, DetailKind, Evidence, Exit, Stall, Trouble, timeline::Timeline,
@@ -10,6 +9,8 @@ use liveness::{Check, Violation};
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;
 use text::words::{counted, listed, shortened};
+use crate::{Verdict, measurements::crashes::ServerCrash};
+use evidence::named::Named;
 
 const NS_PER_MS: u64 = 1_000_000;
 /// The number of stalls for which the logs are read again.
@@ -67,7 +68,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
     let mut feeds = run
         .feed_evidence
         .iter()
-        .filter(|_| finding.check == crate::records::observers::CHANGE_FEED);
+        .filter(|_| finding.check == evidence::records::observers::CHANGE_FEED);
     if is_of_client {
         it.evidence = Evidence::Client;
         if finding.kind == Kind::Stall && finding.name == crate::checks::client::NAME {
@@ -160,10 +161,10 @@ fn add_other_stall(to: &mut Trouble<'_>, run: &Verdict, timeline: &Timeline) {
     let (awaited, plain_name) = match (&**check, subject) {
         _ if *kind == Kind::NotRecovered => (Awaited::Region, "no recovery after healing".into()),
         (_, Some(Subject::Process(_))) => (Awaited::Store, format!("{name} hangs")),
-        (crate::records::audit::NAME, _) => {
+        (evidence::records::audit::NAME, _) => {
             (Awaited::Replica, format!("cluster does not settle ({name})"))
         }
-        (crate::records::observers::READ_PATHS, _) => {
+        (evidence::records::observers::READ_PATHS, _) => {
             (Awaited::Cluster, format!("{name} does not serve"))
         }
         _ => (Awaited::Cluster, name.clone()),

@@ -4,21 +4,16 @@
 //! is valid once the bug's mechanism is allowed for.
 
 use super::Stage;
-use crate::{
-    OPERATIONS, Verdict,
-    excuses::known::{
-        DESTROY_RACE, FOLLOWER_READS, circumstances, destroyed_peer, lagging_leader,
-        may_merge_gets, merged_gets, restores, stock_scans,
-    },
-};
 use checker::{AnomalyKind, Options, Validity};
 use findings::{
     Finding, Kind,
     known::{self, Need, REGISTRY},
     signature,
 };
-use histories::{Event, Header};
 use std::cell::LazyCell;
+use histories::Event;
+use crate::{OPERATIONS, Verdict, excuses::known::{circumstances, destroyed_peer, lagging_leader, may_merge_gets, merged_gets, restores, stock_scans}};
+use evidence::{known_bugs::DESTROY_RACE, Header, Promise, Record, records::observers::ReadPathsReport};
 
 /// This bug's wrong data is a safe-ts, which no transaction of a history returns.
 const WITHOUT_WRONG_READS: &str = "foreign-rollback";
@@ -58,10 +53,10 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, verdict: &mut
     if run.client == stock_scans::CLIENT && !operations.is_growing {
         operations.trace_stock_scans(&mut verdict.findings);
     }
-    if stage.header.fields.contains_key(FOLLOWER_READS) {
+    if stage.header.promises(Promise::FOLLOWER_READS) {
         operations.trace_lagging_leader(&mut verdict.findings);
     }
-    if stage.header.fields.contains_key(crate::records::observers::READ_PATHS) {
+    if stage.header.promises(ReadPathsReport::PROMISE) {
         operations.trace_restores(stage.header, &mut verdict.findings);
     }
     known::mark(&mut verdict.findings, REGISTRY, &run);

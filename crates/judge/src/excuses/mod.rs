@@ -16,17 +16,14 @@ mod tests;
 pub(crate) use causes::Operations;
 pub(crate) use premises::{Claim, Premise, absence};
 
-use crate::{
-    Verdict,
-    measurements::{ended_early::Why, traffic::awake::Suspensions},
-    verdict::LockWaits,
-};
 use findings::{
     Finding, Kind, Severity,
     excuse::{Excuse, Ground},
     progress::FAILING_REQUESTS,
 };
-use histories::Header;
+use crate::{Verdict, measurements::traffic::awake::Suspensions, verdict::LockWaits};
+use evidence::Header;
+use histories::fault::field::EarlyEnd;
 
 /// The evidence for the excuses of one run.
 pub(crate) struct Stage<'a> {
@@ -45,7 +42,7 @@ impl Stage<'_> {
             let excuse = premises.into_iter().find_map(|it| self.refute(it, verdict));
             file(finding, excuse, verdict);
         }
-        let has_stopped = verdict.ended_early.is_some_and(|it| it.why == Why::BrokenPromise);
+        let has_stopped = verdict.ended_early.is_some_and(|it| it.why == EarlyEnd::BrokenPromise);
         if has_stopped && verdict.findings.iter().any(|it| it.severity.is_failure()) {
             dismiss(Kind::Vacuous, "--fail-fast stopped the run at a failure", verdict);
         }

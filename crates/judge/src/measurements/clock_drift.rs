@@ -3,11 +3,9 @@
 //! In: the tolerated drift in the header, and the skews that began. Out: [`ExcessiveDrift`]. It
 //! explains stale reads, but does not change the verdict.
 
-use histories::{EventRef, Header, WhatRef, fault::field};
 use serde::{Deserialize, Serialize};
-
-/// The header field with the tolerated drift, in parts per million.
-pub const HEADER_FIELD: &str = "tolerated-drift-ppm";
+use evidence::Header;
+use histories::{EventRef, WhatRef, fault::field};
 
 /// A drift under which a correct cluster can serve stale reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -26,7 +24,7 @@ pub(crate) struct DriftFinder {
 
 impl DriftFinder {
     pub fn of(header: &Header) -> Self {
-        let tolerated_ppm = header.fields.get(HEADER_FIELD).and_then(serde_json::Value::as_u64);
+        let tolerated_ppm = header.tolerated_drift_ppm.get().copied();
         Self { drift_ppm: 0, tolerated_ppm }
     }
 
@@ -56,7 +54,7 @@ mod tests {
             [(Some(50), -51, Some(51)), (Some(50), 50, None), (None, 900_000, None)]
         {
             let header =
-                json!({"format": "jepsen-tikv history", "version": 2, HEADER_FIELD: tolerated_ppm});
+                json!({"format": "jepsen-tikv history", "version": 2, "tolerated-drift-ppm": tolerated_ppm});
             let skew = json!({"index": 0, "time": 1, "process": "nemesis", "type": "invoke",
                               "f": "start-clock-skew", "value": {"drift_ppm": drift_ppm}});
             let file = tempfile::NamedTempFile::new().expect("a file");

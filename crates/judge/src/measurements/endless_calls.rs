@@ -5,20 +5,19 @@
 //! be the machine's fault, so a kind counts only if more of its calls were late at peace than
 //! succeeded in the whole run. Only clients that are tested themselves are judged by this.
 
-use histories::{
-    EventRef, Header, Operation, OperationRef, OutcomeRef, Process, WhatRef, jsonl::Text,
-};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::BTreeMap;
+use evidence::Header;
+use histories::{EventRef, Operation, OperationRef, OutcomeRef, Process, WhatRef, jsonl::Text};
+use plan::config::ClientName;
 
 use crate::measurements::{
     fault_effect::FaultJudged,
     traffic::{Window, awake::Suspensions},
 };
 
-/// The clients that are tested together with the cluster, by their names in a header.
-const TESTED: [&str; 2] = ["tikv-client-stock", "command"];
+/// The clients that are tested together with the cluster.
+const TESTED: [ClientName; 2] = [ClientName::TikvClientStock, ClientName::Command];
 /// The fewest late calls of a kind that count.
 const CALLS_MIN: u64 = 3;
 /// The fewest operations of others that succeed while a call is late.
@@ -81,9 +80,9 @@ pub(crate) struct EndlessFinder {
 impl EndlessFinder {
     /// A finder for a run whose client is tested itself; `None` for all others.
     pub fn of(header: &Header) -> Option<Self> {
-        let client = header.fields.get("client").and_then(Value::as_str)?;
-        let deadline_ms = header.fields.get("op-timeout-ms").and_then(Value::as_u64)?;
-        TESTED.contains(&client).then(|| Self { deadline_ms, ..Self::default() })
+        let client = header.client.get()?;
+        let deadline_ms = *header.op_timeout_ms.get()?;
+        TESTED.contains(client).then(|| Self { deadline_ms, ..Self::default() })
     }
 
     /// Takes one event of the history, in order.

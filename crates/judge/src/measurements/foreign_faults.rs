@@ -27,8 +27,8 @@ pub(crate) struct NemesisFinder {
 }
 
 impl NemesisFinder {
-    pub(crate) fn of(header: &histories::Header) -> Self {
-        Self { is_foreign: !header.fields.contains_key("nemesis"), ..Self::default() }
+    pub(crate) fn of(header: &evidence::Header) -> Self {
+        Self { is_foreign: !header.nemesis.is_present(), ..Self::default() }
     }
 
     pub(crate) fn observe(&mut self, event: EventRef<'_>) {

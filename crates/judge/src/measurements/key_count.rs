@@ -6,17 +6,7 @@
 
 use histories::{Answer, AnswerRef, EventRef, Key, Operation, OperationRef, OutcomeRef, WhatRef};
 use plan::workload::key_range::{CountedRange, next_start};
-use serde::{Deserialize, Serialize};
-
-/// The two counts of a run, as far as they were completed.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct KeyCounts {
-    /// The count before the extra put.
-    pub before: Option<u64>,
-    /// The count after the extra put.
-    pub after: Option<u64>,
-}
+use evidence::records::key_counts::KeyCounts;
 
 /// Finds the counts in a history.
 #[derive(Debug)]
@@ -74,11 +64,6 @@ impl CountFinder {
     pub fn counts(&self) -> KeyCounts {
         self.counts
     }
-}
-
-/// The range of the user's keys, if the run counts them.
-pub(crate) fn counted_range(header: &histories::Header) -> Option<CountedRange> {
-    serde_json::from_value(header.fields.get("key-count")?.clone()).ok()
 }
 
 #[cfg(test)]

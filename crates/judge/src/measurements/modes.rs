@@ -2,8 +2,8 @@
 //!
 //! In: `mode-effect` events. Out: one count per mode, for `vacuity::MODES`.
 
-use crate::records::quoted;
 use histories::{EventRef, FaultStep, fault::ModeEffect};
+use evidence::quoted;
 
 /// The number of modes kept: more than a run can request.
 const MODES_MAX: usize = 20;

@@ -1,20 +1,13 @@
 //! Restores the findings of a verdict that lists none, from its measurements and its `reasons`.
 
-use crate::{
-    Verdict,
-    checks::{
-        change_feed::UNREADABLE_FEED,
-        check::{missing, vacuous},
-        exits, guarantees, interleavings, operations, progress, replicas,
-    },
-    records::observers::{CHANGE_FEED, RAFT_FAULTS, READ_PATHS},
-};
 use checker::Validity;
 use findings::{
     Finding, Kind, Severity,
     known::{REGISTRY, mark, named},
 };
 use std::collections::BTreeSet;
+use crate::{Verdict, checks::{change_feed::UNREADABLE_FEED, check::{missing, vacuous}, exits, guarantees, interleavings, operations, progress, replicas}};
+use evidence::records::observers::{CHANGE_FEED, RAFT_FAULTS, READ_PATHS};
 
 /// The checks whose violations have a reason of the form `CHECK: name: sentence`.
 const LABELLED_CHECKS: [&str; 9] = [
@@ -23,7 +16,7 @@ const LABELLED_CHECKS: [&str; 9] = [
     READ_PATHS,
     crate::checks::expiry::NAME,
     crate::checks::majority::NAME,
-    crate::records::audit::NAME,
+    evidence::records::audit::NAME,
     crate::checks::admin::NAME,
     crate::checks::lock_waits::NAME,
     crate::checks::range_deletes::NAME,

@@ -2,25 +2,22 @@
 
 use crate::{Verdict, evidence::counterexamples, input::left_out};
 use checker::{Counterexample, HistoryVerdict, Validity};
-use histories::{
-    Answer, Header, Outcome, Process, What,
-    import::{Assumed, number_in_file},
-};
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
 };
+use evidence::Header;
+use histories::{Answer, Outcome, Process, What, import::{Assumed, number_in_file}};
 
 /// The most clients whose names are listed.
 const NAMES_MAX: usize = 12;
 
 /// Names the target in the header of an imported history.
 pub(super) fn with_target(mut header: Header, path: &Path) -> Header {
-    if let Some(left_out) = left_out(&header) {
-        let target = format!("{}, imported without {left_out}", file_name(path));
-        header.fields.insert("target".into(), target.into());
-    } else if !header.fields.get("target").is_some_and(serde_json::Value::is_string) {
-        header.fields.insert("target".into(), file_name(path).into());
+    if let Some(left_out) = header.left_out.get() {
+        header.target = format!("{}, imported without {left_out}", file_name(path)).into();
+    } else if header.target.get().is_none() {
+        header.target = file_name(path).into();
     }
     header
 }
@@ -89,7 +86,7 @@ fn has_tie(found: &Counterexample) -> bool {
 pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Verdict) {
     let is_vacuous = assessment.has_gap();
     let unchecked = &mut assessment.unchecked;
-    unchecked.extend(left_out(header).map(str::to_owned));
+    unchecked.extend(header.left_out.get().cloned());
     if assumed.lacks_order && !is_vacuous {
         unchecked.push("the order of operations".to_owned());
         if let Some(transactions) = &mut assessment.checked.transactions {

@@ -35,11 +35,9 @@ use crate::{
     verdict::Places,
 };
 use checker::{HistoryVerdict, Model, Validity};
-use histories::{
-    Attempt, EventRef, Header, Process, WhatRef,
-    import::{FilePositions, NilReads},
-};
 use std::{collections::BTreeSet, path::Path};
+use evidence::Header;
+use histories::{Attempt, EventRef, Process, WhatRef, import::{FilePositions, NilReads}};
 
 /// Checks the history in a file, on rayon's current pool.
 pub fn check_history(path: &Path, judging: &Judging) -> Result<Verdict, JudgeError> {
@@ -55,7 +53,7 @@ pub fn check_history_with(
     let input = Input { path, judging };
     let mut source = input.open()?;
     judging.position.get_or_init(|| source.position.clone());
-    let header = assumptions::with_target(source.header.clone(), path);
+    let header = assumptions::with_target(Header::read(&source.header), path);
     let options = consistency::options(judging, &source);
     let format = source.format;
 

@@ -2,33 +2,10 @@
 //!
 //! In: events. Out: a [`Verdict`] without findings, for the checks to decide on.
 
-use crate::{
-    Verdict,
-    coverage::{CoverageFinder, RunCoverage},
-    measurements::{
-        crashes,
-        ended_early::EarlyFinder,
-        ended_processes::EndedFinder,
-        endless_calls::EndlessFinder,
-        experiment::ExperimentFinder,
-        fault_effect::judged,
-        faults_seen::FaultFinder,
-        internals::InternalsFinder,
-        key_count::{CountFinder, counted_range},
-        modes,
-        not_whole::NotWholeFinder,
-        recovery::RecoveryFinder,
-        timestamps::TimestampFinder,
-        traffic::Traffic,
-        transactions::PromiseFinder,
-        versions::TestedVersion,
-    },
-};
+use crate::{Verdict, coverage::{CoverageFinder, RunCoverage}, measurements::{crashes, ended_early::EarlyFinder, ended_processes::EndedFinder, endless_calls::EndlessFinder, experiment::ExperimentFinder, fault_effect::judged, faults_seen::FaultFinder, internals::InternalsFinder, key_count::CountFinder, modes, not_whole::NotWholeFinder, recovery::RecoveryFinder, timestamps::TimestampFinder, traffic::Traffic, transactions::PromiseFinder}};
 
-use histories::{
-    EventRef, FaultStep, Format, Header, Process, fault::field, import::Assumed, jsonl::Text,
-};
-use std::collections::BTreeMap;
+use evidence::Header;
+use histories::{EventRef, FaultStep, Format, Process, fault::field, import::Assumed};
 
 /// The finders of one history.
 #[derive(Default)]
@@ -61,7 +38,7 @@ impl Finders {
             transactions: PromiseFinder::of(header),
             endless: EndlessFinder::of(header),
             scenario,
-            counts: counted_range(header).map(CountFinder::new),
+            counts: header.key_count.get().cloned().map(CountFinder::new),
             ..Self::default()
         }
     }
@@ -122,19 +99,17 @@ impl Finders {
         let (traffic, exits) = (self.traffic.finish(), self.exits.finish());
         let faults: Vec<_> =
             self.faults.finish().into_iter().map(|it| judged(it, &traffic)).collect();
-        let field = |name| header.fields.get(name);
         // Only a run of ours says when its faults struck.
-        let is_ours = field("nemesis").is_some();
-        let requested_faults = field("nemesis").cloned().map(serde_json::from_value);
+        let is_ours = header.nemesis.is_present();
         let verdict = Verdict {
-            target: field("target").and_then(|it| it.as_str()).unwrap_or_default().to_owned(),
-            versions: TestedVersion::all_of(header),
-            planned: field("planned").map_or_default(planned),
-            split_at: field("split-at").map_or_default(split_at),
+            target: header.target.get().cloned().unwrap_or_default(),
+            versions: header.tested_versions(),
+            planned: header.planned.counts(),
+            split_at: header.split_at.items(),
             operations: traffic.by_kind().into_iter().map(|(kind, n)| (kind.into(), n)).collect(),
             unchecked_reads: Some(traffic.unchecked_reads()).filter(|reads| *reads > 0),
             // The waiting times of other programs' histories are unknown.
-            served: field("concurrency").and_then(|_| traffic.served()),
+            served: if header.concurrency.is_present() { traffic.served() } else { None },
             coverage: if is_ours { self.coverage.finish(&faults) } else { RunCoverage::default() },
             crashes: crashes::grouped(&exits, &faults),
             endless_calls: self.endless.map_or_default(|it| it.finish(&faults)),
@@ -150,21 +125,9 @@ impl Finders {
             key_counts: self.counts.map_or_default(|it| it.counts()),
             scenario: self.scenario.map_or_default(|finder| finder.finish(&traffic)),
             load: traffic.load(),
-            requested_faults: requested_faults.and_then(Result::ok).unwrap_or_default(),
+            requested_faults: header.nemesis.get().cloned().unwrap_or_default(),
             ..self.direct
         };
         (verdict, traffic)
     }
-}
-
-/// The numbers of a header's field; other values are left out.
-fn planned(kinds: &serde_json::Value) -> BTreeMap<String, u64> {
-    let kinds = kinds.as_object().into_iter().flatten();
-    kinds.filter_map(|(kind, times)| Some((kind.clone(), times.as_u64()?))).collect()
-}
-
-/// The keys of a header's field; other values are left out.
-fn split_at(keys: &serde_json::Value) -> Vec<Text> {
-    let keys = keys.as_array().into_iter().flatten();
-    keys.filter_map(|key| serde_json::from_value(key.clone()).ok()).collect()
 }

@@ -5,32 +5,20 @@
 //! in the nemesis's events still stand. A user's file is never read in this way.
 
 use super::{check_history, finders::Finders};
-use crate::{
-    Detail, JudgeError, Judging, Verdict,
-    checks::{
-        self,
-        check::{self, Check},
-        end::{self, FAILED, INTERNAL_ERROR},
-        exits,
-        interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
-        progress::LIVENESS,
-    },
-    coverage::CoverageFinder,
-    excuses::Operations,
-    records::observers::{RAFT_FAULTS, READ_PATHS},
-};
 use checker::Options;
 use findings::{Kind, Severity};
-use histories::{Event, FaultEvent, Header, Process, What, jsonl};
 use run_directory::RunDirectory;
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::{io::BufRead, path::Path};
+use evidence::{records::observers::{RAFT_FAULTS, READ_PATHS}, Header};
+use crate::{Detail, JudgeError, Judging, Verdict, checks::{self, check::{self, Check}, end::{self, INTERNAL_ERROR}, exits, interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES}, progress::LIVENESS}, coverage::CoverageFinder, excuses::Operations};
+use histories::{Event, Process, jsonl};
 
 /// The checks for which one event proves a failure.
 const OF_ONE_EVENT: [&str; 5] =
     [exits::NAME, INTERLEAVINGS, RAW_SEQUENCES, ADMIN_SEARCH, crate::checks::admin::NAME];
 /// The checks whose failures another event of the nemesis could excuse.
-const OF_ALL_EVENTS: [&str; 4] = [LIVENESS, crate::records::audit::NAME, RAFT_FAULTS, READ_PATHS];
+const OF_ALL_EVENTS: [&str; 4] = [LIVENESS, evidence::records::audit::NAME, RAFT_FAULTS, READ_PATHS];
 
 /// Checks the history that this program has just recorded, and adds the servers' logs. If it is
 /// malformed, the verdict has an [internal error](Verdict::internal_error), and the failures that
@@ -54,11 +42,6 @@ pub fn check_recorded(run: &RunDirectory, judging: &Judging) -> Result<Verdict, 
     }
 }
 
-/// The events that record a failure of the tester.
-pub fn events(why: &str) -> [What; 2] {
-    FaultEvent::read(FAILED.to_owned(), json!({ "reason": why })).pair()
-}
-
 impl Verdict {
     /// Says how the tester itself failed in this run, if it did. Its other findings still count.
     pub fn internal_error(&self) -> Option<&str> {
@@ -71,7 +54,7 @@ impl Verdict {
 fn rescued(history: &Path) -> Option<Verdict> {
     let mut lines = jsonl::text(history).ok()?.split(b'\n');
     let first = [lines.next()?.ok()?, b"\n".into()].concat();
-    let header: Header = jsonl::Reader::new(&first[..]).ok()?.header().clone();
+    let header = Header::read(jsonl::Reader::new(&first[..]).ok()?.header());
     let mut finders = Finders::of(&header, CoverageFinder::default(), false);
     let mut checks: Vec<Box<dyn Check>> = checks::all(&header, history);
     checks.retain(|it| OF_ONE_EVENT.contains(&it.name()) || OF_ALL_EVENTS.contains(&it.name()));
@@ -115,6 +98,7 @@ fn nemesis_event(header: &[u8], line: &[u8]) -> Result<Option<Event>, Box<dyn st
 #[cfg(test)]
 mod tests {
     use super::*;
+    use serde_json::json;
     use crate::{
         KeysListed, RunVerdict,
         checks::tests::samples::{self, Run, exit, nemesis, put},
@@ -147,7 +131,7 @@ mod tests {
             ([&put(50, "k")[..1], &put(51, "k")[..1]].concat(), false),
             (nemesis(50, "episode-failed", json!({ "number": "?" })), false),
             (vec![json!({ "time": 50_000_000_000_u64, "process": "nemesis" })], false),
-            (nemesis(50, FAILED, json!({ "reason": "a panic" })), true),
+            (nemesis(50, "tester-failed", json!({ "reason": "a panic" })), true),
         ] {
             let (run, is_accepted) = recorded(&search.clone().with(&fault));
             assert_eq!((failures(&run), is_accepted), (failures(&whole), is_well_formed));

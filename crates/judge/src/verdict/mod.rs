@@ -16,30 +16,6 @@ pub use keys::{KeysJudged, KeysListed};
 pub use reports::{Audit, Interleavings, LockWaits, PartsJudged};
 pub use warnings::Warning;
 
-use crate::{
-    coverage::RunCoverage,
-    measurements::{
-        clock_drift::ExcessiveDrift,
-        crashes::ServerCrash,
-        ended_early::EndedEarly,
-        ended_processes::EndedByItself,
-        endless_calls::EndlessCalls,
-        experiment::ExperimentResult,
-        fault_effect::FaultJudged,
-        foreign_faults::NemesisOperation,
-        key_count::KeyCounts,
-        leaders_under_faults::LeadersUnderFaults,
-        not_whole::Unhealthy,
-        recovery::Recovery,
-        region_service::RegionService,
-        timestamps::TimestampsJudged,
-        traffic::{OutcomeCounts, Served},
-        transaction_evidence::Evidence,
-        transactions::TransactionsSeen,
-        versions::TestedVersion,
-    },
-    records::observers::ObserverReport,
-};
 use checker::{HistoryVerdict, Validity};
 use findings::{Coverage, Failure, Finding, Kind, Requested, RunVerdict, Severity};
 use histories::{
@@ -51,6 +27,8 @@ use histories::{
 use serde::{Deserialize, Serialize};
 use servers::Servers;
 use std::collections::{BTreeMap, BTreeSet};
+use crate::{coverage::RunCoverage, measurements::{clock_drift::ExcessiveDrift, crashes::ServerCrash, ended_processes::EndedByItself, endless_calls::EndlessCalls, experiment::ExperimentResult, fault_effect::FaultJudged, foreign_faults::NemesisOperation, leaders_under_faults::LeadersUnderFaults, recovery::Recovery, region_service::RegionService, timestamps::TimestampsJudged, traffic::{OutcomeCounts, Served}, transaction_evidence::Evidence, transactions::TransactionsSeen}};
+use evidence::{records::{ending::{EndedEarly, Unhealthy}, key_counts::KeyCounts, observers::ObserverReport}, header::TestedVersion};
 
 /// The name of the check of the clients' operations.
 pub const OPERATIONS: &str = "operations";
@@ -378,7 +356,7 @@ pub fn failure_names(findings: &[Finding]) -> BTreeSet<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::measurements::ended_early::Why;
+    use histories::fault::field::EarlyEnd;
 
     #[test]
     fn clients_worked_for_no_longer_than_the_history_shows() {
@@ -390,7 +368,7 @@ mod tests {
         };
         assert_eq!(worked(lasting(60_020)), 60_000);
         assert_eq!(worked(lasting(11_000)), 11_000);
-        let early = EndedEarly { after_ms: 9_000, of_ms: Some(60_000), why: Why::Interrupted };
+        let early = EndedEarly { after_ms: 9_000, of_ms: Some(60_000), why: EarlyEnd::Interrupted };
         assert_eq!(worked(Verdict { ended_early: Some(early), ..lasting(11_000) }), 9_000);
         assert_eq!(worked(Verdict { ended_ns: Some(2_000_000), ..Verdict::default() }), 2);
         assert_eq!(worked(Verdict::default()), 60_000);

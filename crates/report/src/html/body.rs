@@ -204,8 +204,8 @@ fn needs_summary(judged: &Verdict) -> bool {
 }
 
 fn tried(page: &PageContent<'_>) -> Html {
-    let header = &page.facts.header.fields;
-    let text = |name: &str| match header.get(name) {
+    let header = &page.facts.header;
+    let text = |field: Option<&serde_json::Value>| match field {
         Some(serde_json::Value::String(text)) => text.clone(),
         Some(serde_json::Value::Array(several)) => {
             let names = several.iter().take(ROWS_MAX).filter_map(|it| it.as_str());
@@ -238,13 +238,13 @@ fn tried(page: &PageContent<'_>) -> Html {
         kinds.iter().map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
     let facts = [
         ("Target", page.judged.target.clone()),
-        ("Workload", text("workload")),
-        ("Client library", text("client")),
-        ("Concurrent clients", text("concurrency")),
-        ("Faults requested", text("nemesis")),
+        ("Workload", text(header.workload.stored())),
+        ("Client library", text(header.client.stored())),
+        ("Concurrent clients", text(header.concurrency.stored())),
+        ("Faults requested", text(header.nemesis.stored())),
         ("Faults confirmed", format!("{confirmed} of {}", page.judged.faults.len())),
         ("Never led when a fault began", page.judged.leaders.describe().unwrap_or_default()),
-        ("Seed", text("seed")),
+        ("Seed", text(header.seed.stored())),
         ("Duration", format!("{:.1} s", page.facts.end_s())),
         match &page.judged.interleavings {
             Some(it) if sum.total() == 0 => ("Requests", count(it.totals.requests)),
@@ -253,8 +253,8 @@ fn tried(page: &PageContent<'_>) -> Html {
         ("By kind", kinds.join(", ")),
         ("Operations of the load", load.map_or_default(count)),
         ("Keys", keys),
-        ("Version", text("tool-version")),
-        ("Commit", text("tool-commit")),
+        ("Version", text(header.tool_version.stored())),
+        ("Commit", text(header.tool_commit.stored())),
     ];
     html! {
         h2 { "What was tested" }

@@ -5,11 +5,9 @@
 //! before it is used. It judges nothing.
 
 use super::{errors::Errors, thinned::Thinned};
-use histories::{
-    Attempt, EventRef, FaultEvent, FaultStep, Header, OutcomeRef, Process, ReadError, Source,
-    WhatRef, cluster_sample::ProcessWord, fault::field,
-};
 use std::collections::HashMap;
+use evidence::Header;
+use histories::{Attempt, EventRef, FaultEvent, FaultStep, OutcomeRef, Process, ReadError, Source, WhatRef, cluster_sample::ProcessWord, fault::field};
 
 /// The outcome of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,7 +86,7 @@ pub struct Facts {
 impl Facts {
     /// Reads a history, and shows every event to a listener.
     pub fn of(source: Source, listener: &mut (dyn FnMut(EventRef<'_>, &[Attempt]) + Send)) -> Self {
-        let mut facts = Self { header: source.header.clone(), ..Self::default() };
+        let mut facts = Self { header: Header::read(&source.header), ..Self::default() };
         let visited = source.visit_with_attempts(|event, attempts| {
             facts.observe(event);
             listener(event, attempts);

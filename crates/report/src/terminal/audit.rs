@@ -20,7 +20,7 @@ pub(crate) fn rows(audit: &Audit) -> Vec<EndingRow> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use judge::records::audit::Part;
+    use evidence::records::audit::Part;
 
     #[test]
     fn a_part_that_examined_nothing_is_not_listed_as_passed() {

@@ -16,15 +16,12 @@ use super::{
 use checker::{DecidedBy, Validity};
 use findings::{Finding, Kind, Severity};
 use histories::fault::ModeEffect;
-use judge::{
-    RunVerdict, Verdict,
-    measurements::{ended_processes::EndedByItself, experiment::Weight, not_whole::Unhealthy},
-    verdict::Warning,
-};
 use text::{
     shell::shell_word,
     words::{count, listed, shortened},
 };
+use evidence::records::ending::Unhealthy;
+use judge::{RunVerdict, Verdict, measurements::{ended_processes::EndedByItself, experiment::Weight}, verdict::Warning};
 
 /// The columns of a drawing on a page.
 const DRAWING_ON_PAGE: usize = 90;

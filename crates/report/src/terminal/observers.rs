@@ -4,20 +4,17 @@
 use crate::terminal::frame::{EndingRow, JOINT};
 use checker::Validity;
 use findings::Kind;
-use judge::{
-    Verdict,
-    checks::{change_feed::UNREADABLE_FEED, progress::LIVENESS},
-    records::observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS},
-};
 use std::collections::BTreeMap;
 use text::words::count;
+use evidence::records::observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS};
+use judge::{Verdict, checks::{change_feed::UNREADABLE_FEED, progress::LIVENESS}};
 
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;
 /// The checks whose coverage other rows show.
 const SHOWN_ELSEWHERE: [&str; 25] = [
     judge::checks::former_leaders::NAME,
-    judge::records::audit::NAME,
+    evidence::records::audit::NAME,
     judge::checks::majority::NAME,
     "operations",
     "scenario",

@@ -25,14 +25,14 @@ use crate::{
     stage::{session::Session, watcher::Ending},
 };
 use futures::{FutureExt, future::join_all};
-use histories::fault::ModeEffect;
-use judge::measurements::ended_early::{EndedEarly, Why};
 use nemesis::awake::Instant;
 use std::{
     sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 use tokio::sync::{oneshot, watch};
+use histories::fault::{ModeEffect, field::EarlyEnd};
+use evidence::records::ending::{EndedEarly, FaultsStopped};
 
 impl<A: Activity> Driver for A {
     fn drive<'a>(&'a self, session: &'a Session<'a>, fail_fast: Option<FailFast>) -> Driving<'a> {
@@ -88,7 +88,7 @@ async fn work(
     if stage.workload.loads()
         && let Some(ended) = session.load(&stop, !activity.is_scripted()).boxed().await?
     {
-        recording.ended_early(EndedEarly::now(Duration::ZERO, planned_ms, Why::NotLoaded));
+        recording.note(&EndedEarly::now(Duration::ZERO, planned_ms, EarlyEnd::NotLoaded));
         return Ok(ended);
     }
 
@@ -125,10 +125,10 @@ async fn work(
     recording.nemesis_all(failpoint_hits.iter().flat_map(ModeEffect::events));
     recording.emit(RunEvent::Work(false));
     if let Ending::Early(why) = ending? {
-        recording.ended_early(EndedEarly::now(elapsed, planned_ms, why));
+        recording.note(&EndedEarly::now(elapsed, planned_ms, why));
     }
-    if let Some(why) = stage.cluster.gate().conclude().await {
-        recording.nemesis_all(judge::checks::promises::stop_events(&why));
+    if let Some(reason) = stage.cluster.gate().conclude().await {
+        recording.note(&FaultsStopped { reason });
     }
     Ok(worked)
 }
@@ -156,11 +156,11 @@ async fn end(
             if session.is_hurried() {
                 observers.hurry();
             }
-            session.recording.nemesis_all(judge::pipeline::prefix::stop_events(&failure));
+            fail_fast::note_stop(session.recording, &failure);
             let failure = fail_fast::describe(&failure);
             session.announce(&format!("found {failure}: ending the run early"));
             session.lines(began);
-            Ok(Ending::Early(Why::BrokenPromise))
+            Ok(Ending::Early(EarlyEnd::BrokenPromise))
         }
         store = session.hung_store() => {
             observers.hurry();

@@ -9,11 +9,11 @@ use crate::{
     stage::{COUNT_WITHIN, session::Session},
 };
 use histories::jsonl::Text;
-use judge::measurements::not_whole::Unhealthy;
 use nemesis::awake::Instant;
 use std::time::Duration;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
+use evidence::records::ending::Unhealthy;
 
 /// The time for counting once a process of the cluster has ended by itself and stays down.
 const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
@@ -114,6 +114,6 @@ impl Session<'_> {
     /// Records that the cluster is not whole, and which of its processes hang.
     async fn note_not_whole(&self, missing: String) {
         self.recording
-            .nemesis_all(Unhealthy { missing, paused: self.stage.cluster.paused().await }.events());
+            .note(&Unhealthy { missing, paused: self.stage.cluster.paused().await });
     }
 }

@@ -15,12 +15,6 @@ use episodes::{
     admin::{AdminFinding, NotGiven, Order, OrderedStores, Trace},
     raw::RawFinding,
 };
-use histories::What;
-use judge::{
-    checks::interleavings::{finding_events, raw_finding_events, totals_events},
-    measurements::ended_early::{EndedEarly, Why},
-    pipeline::prefix::Prefix,
-};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::{
@@ -34,6 +28,9 @@ use std::{
 use targets::under_test::UnderTest;
 use text::progress::Progress;
 use tokio::{runtime::Handle, time::Instant};
+use histories::{What, fault::field::EarlyEnd};
+use evidence::{records::{ending::EndedEarly, tester::TesterFailed, searches::SearchEnded}, Record};
+use judge::pipeline::prefix::Prefix;
 
 /// Records and announces findings.
 struct Findings {
@@ -110,16 +107,16 @@ impl Session<'_> {
             Ok(totals) => totals,
             // The findings so far are in the history, and need a verdict to be seen.
             Err(panic) => {
-                recording.nemesis_all(judge::pipeline::recorded::events(&panic.to_string()));
+                recording.note(&TesterFailed { reason: panic.to_string() });
                 return Ok(Vec::new());
             }
         };
         let mut totals = totals.map_err(targets::UnderTestError::Unsuited)?;
         totals.client = self.tested_client();
-        self.recording.nemesis_all(totals_events(&totals));
+        self.recording.note(&SearchEnded::from(totals));
         if stop.0.load(Ordering::Relaxed) {
-            let why = if is_interrupted { Why::Interrupted } else { Why::BrokenPromise };
-            recording.ended_early(EndedEarly::now(
+            let why = if is_interrupted { EarlyEnd::Interrupted } else { EarlyEnd::BrokenPromise };
+            recording.note(&EndedEarly::now(
                 began.elapsed(),
                 time.map(|it| it.as_millis() as u64),
                 why,
@@ -165,7 +162,7 @@ impl Findings {
 
 impl Observer for Findings {
     fn found(&mut self, finding: &Finding, is_new: bool) {
-        self.record(finding_events(finding));
+        self.record(finding.events());
         let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
         self.save(finding.number(), &plan, finding.episode().steps.len());
         let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
@@ -173,7 +170,7 @@ impl Observer for Findings {
     }
 
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
-        self.record(raw_finding_events(finding));
+        self.record(finding.events());
         let plan = self.plan.with_sequences(vec![finding.sequence().clone()]);
         self.save(finding.number(), &plan, finding.sequence().steps.len());
         if is_new && let Some(report) = finding.reports().unwrap_or_default().first() {
@@ -182,7 +179,7 @@ impl Observer for Findings {
     }
 
     fn found_admin(&mut self, finding: &AdminFinding, is_new: bool) {
-        self.record(judge::checks::admin::finding_events(finding));
+        self.record(finding.events());
         let steps = finding.trace.steps();
         self.save(finding.number, &self.plan.with_admin_episodes(vec![steps.clone()]), steps.len());
         if is_new && let Ok(Some(report)) = finding.report() {
@@ -191,7 +188,7 @@ impl Observer for Findings {
     }
 
     fn administered(&mut self, trace: &Trace) {
-        self.recording.nemesis_all(judge::checks::admin::trace_events(trace));
+        self.recording.note(trace);
     }
 
     fn audit(&mut self, order: Order, given: Result<OrderedStores, NotGiven>) -> bool {

@@ -47,7 +47,7 @@ impl<'a> Observer<'a> for Operator<'a> {
         async move {
             let concluded = blocking(|| state.map(|(it, mut ports)| it.conclude(&mut ports)));
             let Some((trace, left)) = concluded.await.flatten() else { return };
-            self.session.recording.nemesis_all(judge::checks::admin::trace_events(&trace));
+            self.session.recording.note(&trace);
             // They are harmless, and the next round begins from whatever it reads.
             if !left.is_empty() {
                 let items = Vec::from_iter(left).join(", ");

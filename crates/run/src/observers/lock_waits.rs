@@ -11,7 +11,6 @@ use futures::{
     future::{BoxFuture, Either, join, join_all, ok, select},
     stream::FuturesUnordered,
 };
-use judge::checks::lock_waits::events;
 use parking_lot::Mutex;
 use std::{collections::BTreeSet, convert::Infallible, sync::Arc, time::Duration};
 use tokio::time::{sleep, timeout};
@@ -107,7 +106,7 @@ impl<'a> LockWaits<'a> {
         };
         if has_hung && hung.borrow().is_none() {
             let hang = Hang { store, since_ns, until_ns: recording.now_ns(), responses: RESPONSES };
-            recording.nemesis_all(events(&LockRecord { hang: Some(hang), ..self.log.take() }));
+            recording.note(&LockRecord { hang: Some(hang), ..self.log.take() });
             hung.send_replace(Some(store));
         }
     }
@@ -120,7 +119,7 @@ impl<'a> Observer<'a> for LockWaits<'a> {
                 sleep(RECORDED_EVERY).await;
                 let record = self.log.take();
                 if !record.waits.is_empty() || !record.releases.is_empty() {
-                    self.session.recording.nemesis_all(events(&record));
+                    self.session.recording.note(&record);
                 }
             }
         };
@@ -145,7 +144,7 @@ impl<'a> Observer<'a> for LockWaits<'a> {
         let unwatched = self.stores.lock().is_empty().then(|| "PD never listed the stores".into());
         self.session
             .recording
-            .nemesis_all(events(&LockRecord { unwatched, ..self.log.take_last() }));
+            .note(&LockRecord { unwatched, ..self.log.take_last() });
         ok(()).boxed()
     }
 }

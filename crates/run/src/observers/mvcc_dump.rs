@@ -1,6 +1,6 @@
 //! Saves the MVCC records of a run's own keys while the cluster is still up.
 //!
-//! In: the keys that transactions wrote. Out: `mvcc.jsonl`, as [`judge::records::mvcc`] specifies it. The
+//! In: the keys that transactions wrote. Out: `mvcc.jsonl`, as [`evidence::records::mvcc`] specifies it. The
 //! verdict is not known yet, so all keys are tried, within limits of time and size. A key that
 //! cannot be read is left out; nothing here fails a run.
 
@@ -11,9 +11,9 @@ use client::{
 };
 use futures::{StreamExt, stream};
 use histories::{Key, jsonl::Text};
-use judge::records::mvcc::{ColumnFamily, KeyRecords, Record, Ts, shortened};
 use std::{cmp::Reverse, collections::BTreeMap, path::Path, time::Duration};
 use tokio::time::{sleep, timeout};
+use evidence::records::mvcc::{ColumnFamily, KeyRecords, MvccRecord, Ts, shortened};
 
 /// The time for all keys.
 pub const WITHIN: Duration = Duration::from_secs(10);
@@ -78,7 +78,7 @@ fn records(key: Key, MvccResponse { region, store, info }: &MvccResponse) -> Key
             _ => (None, None),
         };
         let notes = note.into_iter().map(str::to_owned).collect();
-        Record { cf, kind: kind.into(), start_ts: Ts(start_ts), commit_ts: None, value, notes }
+        MvccRecord { cf, kind: kind.into(), start_ts: Ts(start_ts), commit_ts: None, value, notes }
     };
     let mut records = Vec::new();
     if let Some(lock) = &info.lock {
@@ -95,7 +95,7 @@ fn records(key: Key, MvccResponse { region, store, info }: &MvccResponse) -> Key
         it.notes.extend(write.has_gc_fence.then(|| format!("GC fence {}", write.gc_fence)));
         records.push(it);
     }
-    records.extend(long.into_iter().map(|(start_ts, value)| Record {
+    records.extend(long.into_iter().map(|(start_ts, value)| MvccRecord {
         cf: ColumnFamily::Default,
         kind: String::new(),
         start_ts: Ts(start_ts),

@@ -7,7 +7,6 @@ use futures::{
     FutureExt,
     future::{BoxFuture, ok},
 };
-use judge::checks::range_deletes::events;
 use parking_lot::Mutex;
 use std::{sync::Arc, time::Duration};
 use tokio::{
@@ -50,7 +49,7 @@ impl<'a> Observer<'a> for RangeDeleter<'a> {
             for number in (0_u64..).take_while(|_| !*stop.borrow()) {
                 let prefix = format!("{prefix}deleted:{number:06}/");
                 if let Some(deleted) = client.delete_own_range(prefix.as_bytes()).await {
-                    recording.nemesis_all(events(&deleted));
+                    recording.note(&deleted);
                 }
                 sleep(BETWEEN_DELETES).await;
             }

@@ -9,13 +9,13 @@
 use super::risk::Risk;
 use client::pd_http::ServerBuild;
 use findings::known::{self, Build, KnownBug};
-use judge::excuses::known::{DESTROY_RACE, removes_replicas};
 use nemesis::{Fault, Verb};
 use plan::{
     Plan,
     config::{ReplicaRead, TransactionFeature, WorkloadName},
 };
 use transactions::{Options, TransactionOption};
+use evidence::known_bugs::{DESTROY_RACE, removes_replicas};
 
 const FOLLOWER_PANIC: &str = "follower-read-index-panic";
 

@@ -75,6 +75,13 @@ pub async fn failure(looking: Option<&FailFast>) -> Finding {
     std::future::pending().await
 }
 
+/// Records that the run stops at this failure.
+pub(crate) fn note_stop(recording: &super::Recording, failure: &Finding) {
+    if let Some(record) = judge::pipeline::prefix::stop_record(failure) {
+        recording.note(&record);
+    }
+}
+
 /// Names a failure in a line of progress.
 pub fn describe(failure: &Finding) -> String {
     match &failure.subject {
@@ -179,7 +186,7 @@ mod tests {
     }
 
     fn empty() -> SoFar {
-        SoFar::new(Prefix::new(histories::Header::default(), "history.jsonl".as_ref(), false))
+        SoFar::new(Prefix::new(evidence::Header::default(), "history.jsonl".as_ref(), false))
     }
 
     fn violation(so_far: &mut SoFar) -> Option<String> {

@@ -18,7 +18,6 @@ use histories::{
     Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle, Seen, Step,
     Transaction, What,
 };
-use judge::measurements::{ended_early::EndedEarly, outages::Outages};
 use listener::{Listener, RunEvent};
 use measurement::Measurement;
 use parking_lot::{Mutex, MutexGuard};
@@ -34,6 +33,7 @@ use std::{
 use targets::redaction::{Redaction, ResponseFilter};
 use transactions::requests::Caller;
 use workload::transactions::Draft;
+use evidence::{outages::Outages, Record, records::tester::Suspension};
 
 /// The time between two tries of an operation after the faults.
 pub(crate) const WAIT_AFTER_FAILURE: Duration = Duration::from_millis(200);
@@ -150,7 +150,7 @@ impl Recording {
         let mut resumed = self.resumed.lock();
         for (begin, end) in nemesis::awake::suspensions_after(*resumed) {
             let end_ns = self.clock.at_ns(end);
-            for what in judge::checks::suspensions::events(self.clock.at_ns(begin)) {
+            for what in (Suspension { begin_ns: self.clock.at_ns(begin) }).events() {
                 self.recorder.record(RecordedEvent::new(end_ns, Process::Nemesis, what));
             }
             *resumed = end;
@@ -289,9 +289,9 @@ impl Recording {
         self.measurement.lock().lines(elapsed)
     }
 
-    /// Records that the clients ended early.
-    pub(crate) fn ended_early(&self, early: EndedEarly) {
-        self.nemesis_all(early.events());
+    /// Records a piece of evidence now.
+    pub(crate) fn note(&self, record: &impl Record) {
+        self.nemesis_all(record.events());
     }
 
     /// Records an event of the nemesis now and returns its time.

@@ -23,11 +23,6 @@ use crate::{
 };
 use ::liveness::{Check, Setup, Timing};
 use futures::future::join_all;
-use histories::{Key, Recorder, RecorderOptions, What};
-use judge::{
-    checks::client::{ClientReport, Recovery},
-    measurements::ended_early::{EndedEarly, Why},
-};
 use nemesis::{NemesisReport, Observer};
 use plan::Branch;
 use run_directory::RunDirectory;
@@ -38,6 +33,8 @@ use tokio::{
     task::JoinSet,
     time::{Instant, sleep},
 };
+use histories::{Key, Recorder, RecorderOptions, What, fault::field::EarlyEnd};
+use evidence::{records::{client::{ClientReport, Recovery}, ending::EndedEarly}, Record};
 
 /// Virtual time in which every region must serve after the last healing, with the profile `fast`,
 /// whose elections take two seconds.
@@ -160,8 +157,8 @@ impl SimulatedRun<'_> {
                 biased;
                 missing = workers.load(&stop_signal) => missing,
                 () = interrupted_with(self.interrupt, Urgency::Early) => {
-                    let early = EndedEarly::now(Duration::ZERO, Some(time_ms), Why::Interrupted);
-                    workers.recording.ended_early(early);
+                    let early = EndedEarly::now(Duration::ZERO, Some(time_ms), EarlyEnd::Interrupted);
+                    workers.recording.note(&early);
                     return Ok(None);
                 }
             };
@@ -179,14 +176,14 @@ impl SimulatedRun<'_> {
             tokio::select! {
                 biased;
                 () = interrupted_with(self.interrupt, Urgency::Early) => {
-                    let early = EndedEarly::now(began.elapsed(), Some(time_ms), Why::Interrupted);
-                    workers.recording.ended_early(early);
+                    let early = EndedEarly::now(began.elapsed(), Some(time_ms), EarlyEnd::Interrupted);
+                    workers.recording.note(&early);
                 }
                 () = sleep(Duration::from_millis(time_ms)) => {}
                 found = fail_fast::failure(&workers.recording, looking) => {
-                    workers.recording.nemesis_all(judge::pipeline::prefix::stop_events(&found));
-                    let early = EndedEarly::now(began.elapsed(), Some(time_ms), Why::BrokenPromise);
-                    workers.recording.ended_early(early);
+                    crate::recording::fail_fast::note_stop(&workers.recording, &found);
+                    let early = EndedEarly::now(began.elapsed(), Some(time_ms), EarlyEnd::BrokenPromise);
+                    workers.recording.note(&early);
                 }
             }
             // Both tasks wait for it; if both are gone, nobody needs it.

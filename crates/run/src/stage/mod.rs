@@ -30,7 +30,6 @@ use client::{
 };
 use cluster_settings::profile::Profile;
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
-use judge::{checks::promises, pipeline::prefix::Prefix};
 use plan::{
     Plan,
     config::{ClientName, Config},
@@ -42,6 +41,8 @@ use table_rows::as_rows;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
 use workload::Workload;
+use evidence::records::ending::RunEnded;
+use judge::pipeline::prefix::Prefix;
 
 /// The time in which the keys must be counted.
 pub(crate) const COUNT_WITHIN: Duration = Duration::from_mins(1);
@@ -174,17 +175,20 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         }
         let header = self.header(self.mode_effects(&libraries).len());
         let recorder =
-            Recorder::create(&files.history(), &header, options).map_err(RunError::NoRecorder)?;
+            Recorder::create(&files.history(), &header.to_stored(), options).map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
         if let Some(redaction) = redaction {
             recording.redact(redaction);
         }
         let workers = self.workers(&recording, libraries);
         let unhealed = course(&workers, &recorder).await?;
-        recording.nemesis_all(transaction_features::option_events(self.plan, &workers.libraries));
+        if let Some(used) = transaction_features::options_used(self.plan, &workers.libraries) {
+            recording.note(&used);
+        }
         let effects = self.mode_effects(&workers.libraries);
         recording
-            .nemesis_all(effects.iter().flat_map(ModeEffect::events).chain(promises::end_events()));
+            .nemesis_all(effects.iter().flat_map(ModeEffect::events));
+        recording.note(&RunEnded);
         recorder.finish().map_err(RunError::Recording)?;
         // With another client, the record would have only the tester's own requests.
         if self.plan.config.workload.client == ClientName::Direct {

@@ -5,12 +5,13 @@ use client::{
     direct::{TransactionEffect, TransactionFeatures},
     pd_http::ServerBuild,
 };
-use histories::{What, fault::ModeEffect};
 use plan::{
     Plan,
     config::{Config, TransactionFeature, value_name},
 };
 use transactions::{Options, Support, TransactionOption, TransactionOption::RangeDeletes};
+use evidence::records::transactions::OptionsUsed;
+use histories::fault::ModeEffect;
 
 /// Returns the plan's options that no store lacks, and that may be sent.
 pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {
@@ -107,18 +108,18 @@ pub(crate) fn effects(
     effects
 }
 
-/// Returns the events that count the uses of each option that the plan asks for.
-pub(crate) fn option_events(plan: &Plan, libraries: &Libraries) -> Vec<What> {
+/// Counts the uses of each option that the plan asks for.
+pub(crate) fn options_used(plan: &Plan, libraries: &Libraries) -> Option<OptionsUsed> {
     let (mut options, it) =
         (plan.config.workload.txn_options.clone(), &plan.config.workload.transactions);
     options.remove(&RangeDeletes);
     options.extend(it.async_commit.then_some(TransactionOption::AsyncCommit));
     options.extend(it.one_pc.then_some(TransactionOption::OnePc));
     if options.is_empty() || !plan.traits().runs_workload() {
-        return Vec::new();
+        return None;
     }
-    let count = |option: TransactionOption| (option.name(), libraries.uses(option));
-    judge::checks::requests::option_events(&options.into_iter().map(count).collect()).into()
+    let count = |option: TransactionOption| (option.name().to_owned(), libraries.uses(option));
+    Some(OptionsUsed(options.into_iter().map(count).collect()))
 }
 
 pub(crate) fn support(builds: &[ServerBuild]) -> Support {

@@ -1,11 +1,12 @@
 //! Watches a run: shows the progress, and ends a phase that is over or no longer makes sense.
 
 use crate::{RunError, interrupt::Urgency, stage::session::Session};
-use judge::{JudgeError, measurements::ended_early::Why};
 use nemesis::awake::Instant;
 use std::{collections::VecDeque, time::Duration};
 use targets::observe::observed_cluster::ObservedCluster;
 use text::progress::Pace;
+use histories::fault::field::EarlyEnd;
+use judge::JudgeError;
 
 /// The interval of showing the progress and of asking the recorder if it still records.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
@@ -18,7 +19,7 @@ pub enum Ending {
     /// The phase came to its end.
     InTime,
     /// The phase ended early.
-    Early(Why),
+    Early(EarlyEnd),
 }
 
 impl Session<'_> {
@@ -33,7 +34,7 @@ impl Session<'_> {
         loop {
             tokio::select! {
                 () = tokio::time::sleep(LOOK_EVERY) => {}
-                () = self.interrupt.at_least(Urgency::Early) => return Ok(Ending::Early(Why::Interrupted)),
+                () = self.interrupt.at_least(Urgency::Early) => return Ok(Ending::Early(EarlyEnd::Interrupted)),
             }
             if let Some(failure) = self.recorder.failure() {
                 return Err(RunError::Recording(failure));

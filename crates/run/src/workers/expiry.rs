@@ -3,12 +3,13 @@
 use super::{Workers, request};
 use crate::recording::WAIT_AFTER_FAILURE;
 use histories::{Operation, Outcome};
-use judge::checks::promises::EXPIRY_GRACE;
 use plan::config::OperationName;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 use workload::Request;
 
+/// How late a value may expire if all stores use the tester's clock, which NTP may still adjust.
+pub(crate) const EXPIRY_GRACE: Duration = Duration::from_secs(2);
 const TTL_S: u64 = 1;
 const SUCCEEDS_WITHIN: Duration = Duration::from_secs(15);
 

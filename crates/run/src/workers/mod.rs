@@ -10,7 +10,7 @@
 mod chase_requests;
 mod chasers;
 pub(crate) mod counting;
-mod expiry;
+pub(crate) mod expiry;
 pub(crate) mod gc;
 mod old_routes;
 mod progress;

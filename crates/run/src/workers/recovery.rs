@@ -9,12 +9,12 @@ use super::{Workers, request, trials::written_keys};
 use client::{RawKv, RequestOutcome, Supervisor};
 use futures::future::join_all;
 use histories::{Key, Outcome};
-use judge::checks::client::Recovery;
 use nemesis::awake::Instant;
 use parking_lot::Mutex;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::time::sleep;
 use workload::Request;
+use evidence::records::client::Recovery;
 
 const BETWEEN_ROUNDS: Duration = Duration::from_millis(250);
 /// Instances start one after another, so that their transactions do not all conflict.

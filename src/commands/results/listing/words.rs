@@ -8,6 +8,7 @@ use histories::{
     transaction::{Seen, Step},
 };
 use std::borrow::Cow;
+use evidence::{Record, Promise, records::{audit::AuditRecord, membership::MembershipRecord}};
 
 /// The number of items shown of a batch, a scan or a list.
 pub(super) const ITEMS_MAX: usize = 8;
@@ -198,12 +199,7 @@ fn value(bytes: Option<&[u8]>) -> Cow<'_, str> {
 fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
     let (name, fields) = (step.step.name(), step.value());
     let observes = step.step.kind() == StepKind::Observes
-        || [
-            "liveness",
-            judge::checks::admin::NAME,
-            judge::records::audit::NAME,
-            judge::records::membership::STEP,
-        ]
+        || [Promise::LIVENESS.name(), judge::checks::admin::NAME, AuditRecord::NAME, MembershipRecord::NAME]
         .contains(&name);
     let unit = if matches!(name, "transfer-leader" | "move-replica") { "store-" } else { "" };
     let ends =

@@ -21,6 +21,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 use targets::undo::state;
+use evidence::Header;
 
 /// The longest header, bytes.
 const HEADER_MAX: u64 = 256 << 10;
@@ -107,12 +108,12 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
     }
     let torn = tail.is_some_and(|tail| tail.torn) && state != State::Running;
     let (name, began) = id.rsplit_once('/').unwrap_or(("", id));
-    let text = |field: &str, way: &str| {
-        let found = header.get(field).or_else(|| plan.pointer(way));
+    let text = |field: Option<&Value>, way: &str| {
+        let found = field.or_else(|| plan.pointer(way));
         found.map_or_default(display_text)
     };
     let target = verdict.as_ref().map(|it| it.target.clone()).filter(|it| !it.is_empty());
-    let faults = text("nemesis", "/config/nemesis/faults");
+    let faults = text(header.nemesis.stored(), "/config/nemesis/faults");
     let faults: Vec<String> = faults.split(", ").map(histories::fault::name_by_order).collect();
     let secrets = OldSecrets::of_plan(&plan);
     let says = secrets.hide_in(&says(state, torn, verdict.as_ref()));
@@ -122,10 +123,10 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
         began: stamp(began).unwrap_or_else(|| modified(run.path())),
         reason: whole.map_or_else(|| says.clone(), |whole| secrets.hide_in(&whole.reason)),
         says,
-        target: secrets.hide_in(&target.unwrap_or_else(|| text("target", "/config/target/kind"))),
-        workload: text("workload", "/config/workload/name"),
+        target: secrets.hide_in(&target.unwrap_or_else(|| text(header.target.stored(), "/config/target/kind"))),
+        workload: text(header.workload.stored(), "/config/workload/name"),
         nemesis: faults.join(", "),
-        seed: header.get("seed").or_else(|| plan.pointer("/config/seed")).and_then(Value::as_u64),
+        seed: header.seed.stored().or_else(|| plan.pointer("/config/seed")).and_then(Value::as_u64),
         operations: verdict.as_ref().map(VerdictHead::operation_count),
         faults: verdict
             .as_ref()
@@ -209,9 +210,10 @@ fn says(state: State, torn: bool, verdict: Option<&VerdictHead>) -> String {
 }
 
 /// Returns the header of a history.
-fn header(history: &Path) -> Option<Value> {
+fn header(history: &Path) -> Option<Header> {
     let file = plain_file::open(history).ok()?.take(HEADER_MAX);
-    serde_json::from_str(&BufReader::new(file).lines().next()?.ok()?).ok()
+    let fields = serde_json::from_str(&BufReader::new(file).lines().next()?.ok()?).ok()?;
+    Some(Header::read(&histories::Header { fields }))
 }
 
 /// Formats a value for people.

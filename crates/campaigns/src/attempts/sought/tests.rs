@@ -80,7 +80,7 @@ fn no_check_is_skipped_that_could_show_the_failure() {
     assert!(aimed(&[found(Kind::OldValue, judge::OPERATIONS, "a")]).is_brief);
     for (kind, check) in [
         (Kind::ReplicaDivergence, ""),
-        (Kind::Violation, judge::records::audit::NAME),
+        (Kind::Violation, evidence::records::audit::NAME),
         (Kind::Stall, ""),
         (Kind::Crash, ""),
     ] {

@@ -1,6 +1,6 @@
 //! The audit: a healed cluster must come to rest, and keep the data of earlier rounds.
 //!
-//! In: the events of `records::audit`. Out: findings, and an [`Audit`] for the summary.
+//! In: the events of `evidence::records::audit`. Out: findings, and an [`Audit`] for the summary.
 //!
 //! - No discrepancy fails a run unless TiKV guarantees its end, and it outlasted its bound unchanged.
 //! - No discrepancy is a finding unless the header requires the audit, as that of a round does.
@@ -14,25 +14,12 @@ pub(crate) mod tests;
 
 pub use limits::Limit;
 
-use crate::{
-    Verdict,
-    checks::{
-        check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
-        interleavings::ADMIN_SEARCH,
-        progress::LIVENESS,
-    },
-    excuses::{Claim, Premise},
-    records::{
-        audit::{Change, Flaw, Lasting, NAME, Part, Record, Report, Seen, Timers},
-        migrate, quoted,
-    },
-    verdict::Audit,
-};
 use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
-use histories::{EventRef, Header, WhatRef};
-use serde::Deserialize;
 use snapshots::Snapshots;
 use text::words::seconds;
+use histories::{EventRef, WhatRef};
+use crate::{Verdict, checks::{check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation}, progress::LIVENESS}, excuses::{Claim, Premise}, verdict::Audit};
+use evidence::{records::audit::{Change, Flaw, Lasting, NAME, Part, AuditRecord, Report, Seen, Timers}, quoted, Header, Record, Promise};
 
 const NS_PER_MS: u64 = 1_000_000;
 
@@ -85,7 +72,7 @@ impl Check for AuditCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, NAME, "the results of the audit").filter(|_| !self.is_unsupported)
+        announced(header, AuditRecord::PROMISE, "the results of the audit").filter(|_| !self.is_unsupported)
     }
 
     fn reads_operations(&self) -> bool {
@@ -96,19 +83,14 @@ impl Check for AuditCheck {
         if let WhatRef::FaultInvoke(step) | WhatRef::FaultComplete(step) = event.what {
             self.snapshots.observe_fault(step);
         }
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == NAME
-        {
-            let (record, at_ns) = (Record::deserialize(it.value()), event.time_ns);
-            match record.map_err(|it| format!("event {}: {NAME}: {it}", event.index))? {
-                Record::Timers(timers) => (self.timers, self.began_ns) = (Some(timers), at_ns),
-                Record::Report(report) => self.reports.push(Recorded { report, at_ns }),
-                Record::FailedSnapshot(failed) => self.snapshots.add(failed, at_ns),
-                Record::Damage(sentence) => {
-                    self.snapshots.add(migrate::failed_snapshot(&sentence), at_ns);
-                }
-                Record::UnreadLog(why) => self.unread_log = Some(why),
-                Record::Unsupported(_) => self.is_unsupported = true,
+        if let Some(record) = evidence::read(event).map_err(|error| error.to_string())? {
+            let at_ns = event.time_ns;
+            match record {
+                AuditRecord::Timers(timers) => (self.timers, self.began_ns) = (Some(timers), at_ns),
+                AuditRecord::Report(report) => self.reports.push(Recorded { report, at_ns }),
+                AuditRecord::FailedSnapshot(failed) => self.snapshots.add(failed, at_ns),
+                AuditRecord::UnreadLog(why) => self.unread_log = Some(why),
+                AuditRecord::Unsupported(_) => self.is_unsupported = true,
             }
         }
         Ok(())
@@ -185,7 +167,7 @@ impl AuditCheck {
             }
         }
         let is_absent = |part: &Part| self.reports.iter().all(|it| it.report.part != *part);
-        let has_orders = facts.header.fields.contains_key(ADMIN_SEARCH);
+        let has_orders = facts.header.promises(Promise::ADMIN_SEARCH);
         let parts: &[Part] = if has_orders { &Part::ORDERS } else { &Part::ALL };
         if let Some(part) = parts.iter().copied().find(is_absent).filter(|_| is_required) {
             outcome.claims.push(gap(format!("the history lacks the audit of {}", part.name())));

@@ -2,24 +2,15 @@
 
 mod evidence;
 
-use crate::{
-    Verdict,
-    checks::{
-        check::{Check, Facts, Found, Outcome, announced, missing, vacuous, violation},
-        end::{FIELD as END_FIELD, NAME as END_CHECK},
-    },
-    excuses::{Claim, Premise},
-    measurements::{traffic::Window, versions::TestedVersion},
-    records::observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
-};
 use findings::{Finding, Kind};
-use histories::Header;
 use run_directory::{RunDirectory, plain_file};
 use std::{
     io::{BufReader, Read},
     path::{Path, PathBuf},
 };
 use transactions::change_feed::{Checked, Support, Violation};
+use crate::{Verdict, checks::{check::{Check, Facts, Found, Outcome, announced, missing, vacuous, violation}, end::NAME as END_CHECK, observers}, excuses::{Claim, Premise}, measurements::traffic::Window};
+use ::evidence::{records::{observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport}, ending::RunEnded}, Header, Record, Promise};
 
 /// The name of the finding that the feed's file is missing or damaged.
 pub const UNREADABLE_FEED: &str = "unreadable feed";
@@ -37,8 +28,8 @@ pub(crate) struct FeedCheck {
 impl FeedCheck {
     pub(crate) fn of(header: &Header, history: &Path) -> Self {
         let run = RunDirectory::at(history.parent().unwrap_or(history).to_owned());
-        let is_expected = header.fields.contains_key(CHANGE_FEED);
-        let versions = TestedVersion::all_of(header);
+        let is_expected = header.promises(Promise::CHANGE_FEED);
+        let versions = header.tested_versions();
         let stores = Support::of(versions.iter().map(|it| (&*it.component, &*it.version)));
         let (file, history) = (run.change_feed(), history.to_owned());
         Self { is_expected, file, history, stores, seen_bytes: 0 }
@@ -78,7 +69,7 @@ impl Check for FeedCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, CHANGE_FEED, "a change feed that covers every written key")
+        announced(header, Promise::CHANGE_FEED, "a change feed that covers every written key")
     }
 
     fn reads_operations(&self) -> bool {
@@ -109,7 +100,7 @@ impl Check for FeedCheck {
         report.vacuous = gap.as_ref().map(|it| it.sentence.clone());
         // A feed stalls from its time until the end of the run.
         let end_ns = facts.verdict.ended_ns.unwrap_or_default();
-        let mut outcome = report.outcome(u64::MAX, |at_ns| match at_ns {
+        let mut outcome = observers::outcome(&report, u64::MAX, |at_ns| match at_ns {
             Some(begin_ns) => Premise::Watched(Window { begin_ns, end_ns }),
             None => Premise::waited(Premise::WAIT_NS_MAX, end_ns),
         });
@@ -124,7 +115,7 @@ impl Check for FeedCheck {
 /// Returns true if the history may lack its last writes. One that does not record its end shows
 /// that by its missing final reads.
 fn may_be_cut(header: &Header, verdict: &Verdict) -> bool {
-    if header.fields.contains_key(END_FIELD) {
+    if header.promises(RunEnded::PROMISE) {
         verdict.findings.iter().any(|it| it.check == END_CHECK)
     } else {
         verdict.has_gap()

@@ -1,12 +1,5 @@
 //! The ways in which a client can fail, as findings. Each names the client and its error.
 
-use super::{ClientExit, NAME, Recovery};
-use crate::{
-    checks::check::vacuous,
-    excuses::{Claim, Premise},
-    measurements::traffic::Window,
-    records::quoted,
-};
 use findings::{
     Finding, Kind, Severity,
     excuse::Ground,
@@ -15,6 +8,9 @@ use findings::{
 use liveness::{FailureStreak, MissedFailover};
 use std::collections::BTreeSet;
 use text::words::{counted, seconds};
+use crate::{checks::check::vacuous, excuses::{Claim, Premise}, measurements::traffic::Window};
+use evidence::{records::client::{ClientExit, Recovery}, quoted};
+use super::NAME;
 
 const MISSED_FAILOVER: &str = "missed failover";
 

@@ -1,36 +1,23 @@
 //! A client must achieve what the cluster can serve: it must not crash or hang, mostly fail a kind
 //! of request, or keep failing after a failover or after healing.
 //!
-//! The evidence is a run's [`ClientReport`], which a header with [`FIELD`] promises, or the totals
+//! The evidence is a run's [`ClientReport`], which its header promises, or the totals
 //! of a search. The tester's own client gets a report only if some of its requests mostly failed.
 
 mod claims;
-mod report;
 #[cfg(test)]
 mod tests;
 
-pub use report::{ClientExit, ClientReport, Recovery};
-
-use crate::{
-    Verdict,
-    checks::{
-        check::{Check, Facts, Outcome, announced, missing, vacuous},
-        requests::result_name,
-    },
-    excuses::{Claim, Premise},
-    records::quoted,
-};
 use findings::{
     Finding, Kind, Requested, Severity, Status, Topic,
     progress::{Attempts, Progress},
 };
-use histories::{EventRef, Header, Process, WhatRef};
-use serde::Deserialize;
+use crate::{Verdict, checks::{check::{Check, Facts, Outcome, announced, missing, vacuous}, requests::result_name}, excuses::{Claim, Premise}};
+use evidence::{quoted, Header, Record, records::client::{ClientReport, Recovery}};
+use histories::{EventRef, Process};
 
 /// The name of the check and of its result.
 pub const NAME: &str = "client";
-/// The header field that promises the report, and the name of its event.
-pub const FIELD: &str = crate::measurements::traffic::PROBE;
 
 /// Finds the report, and turns it into findings.
 #[derive(Default)]
@@ -47,7 +34,7 @@ impl Check for ClientCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, FIELD, "the client's recovery after healing")
+        announced(header, ClientReport::PROMISE, "the client's recovery after healing")
     }
 
     fn reads_operations(&self) -> bool {
@@ -59,11 +46,8 @@ impl Check for ClientCheck {
             return Ok(());
         }
         self.cluster.observe(event)?;
-        if let WhatRef::FaultComplete(step) = event.what
-            && step.step.name() == FIELD
-        {
-            let malformed = |error| format!("event {}: {FIELD}: {error}", event.index);
-            self.report = Some(ClientReport::deserialize(step.value()).map_err(malformed)?);
+        if let Some(report) = evidence::read(event).map_err(|error| error.to_string())? {
+            self.report = Some(report);
             self.recorded_ns = event.time_ns;
         }
         Ok(())

@@ -12,7 +12,7 @@ use findings::{
 use serde_json::{Value, json};
 
 fn reported(report: &Value) -> Verdict {
-    Run::new(json!({}), &[&traffic(), &nemesis(9, super::FIELD, report.clone())]).assess()
+    Run::new(json!({}), &[&traffic(), &nemesis(9, "client-recovery", report.clone())]).assess()
 }
 
 /// The verdict, and its gap if it is unknown.
@@ -83,7 +83,7 @@ fn a_client_that_never_succeeds_is_named_and_its_run_is_not_too_short() {
     let requests = attempts(json!({ "failed": 5 }));
     let report = json!({ "client": "c", "recovery": "never-served", "requests": requests });
     let verdict =
-        Run::new(json!({ "concurrency": 4 }), &[&nemesis(9, super::FIELD, report)]).assess();
+        Run::new(json!({ "concurrency": 4 }), &[&nemesis(9, "client-recovery", report)]).assess();
     let sentences: Vec<_> = verdict.findings.iter().map(|finding| &finding.sentence).collect();
     assert_eq!(sentences, ["c always fails batch-put across regions"]);
     let batches = verdict.requests.iter().find(|request| request.name == "batch-put");
@@ -113,7 +113,7 @@ fn a_missed_failover_is_stuck_unless_the_machine_was_starved() {
         let report = json!({ "client": "c", "recovery": "served", "streaks": [streak] });
         let verdict = Run::new(json!({}), &[&nemesis(0, "liveness", setup.clone()), &traffic()])
             .with(&pause(10, 40))
-            .with(&nemesis(50, super::FIELD, report))
+            .with(&nemesis(50, "client-recovery", report))
             .assess();
         let own = verdict.findings.iter().find(|finding| finding.check == super::NAME);
         assert_eq!(own.map(|finding| finding.kind), expected, "{until_s}");

@@ -3,11 +3,9 @@
 //! TiKV stores the writing store's wall clock plus the TTL, in whole seconds rounded down, and
 //! compares that with the reading store's wall clock. Only wrong clocks can therefore delay expiry.
 
-use histories::{EventRef, FaultStep, Header, WhatRef, fault::field};
-use std::time::Duration;
+use evidence::Header;
+use histories::{EventRef, FaultStep, WhatRef, fault::field};
 
-/// The allowance if all stores use the tester's clock, which NTP may still adjust.
-pub const LOCAL_GRACE: Duration = Duration::from_secs(2);
 /// The allowance if the history does not say how well the stores' clocks agree.
 const UNKNOWN_GRACE_MS: u64 = 30_000;
 const MILLION: u64 = 1_000_000;
@@ -27,7 +25,7 @@ struct ClockFault {
 
 impl Clocks {
     pub fn of(header: &Header) -> Self {
-        let given = header.fields.get(super::FIELD).and_then(serde_json::Value::as_u64);
+        let given = header.expiry_grace_ms.get().copied();
         Self { grace_ms: given.unwrap_or(UNKNOWN_GRACE_MS), faults: Vec::new() }
     }
 

@@ -9,29 +9,21 @@ mod clocks;
 mod tests;
 mod writes;
 
-pub use clocks::LOCAL_GRACE;
 
-use crate::{
-    checks::check::{Check, Facts, Found, Outcome, announced, vacuous, violation},
-    excuses::{Claim, Premise},
-    measurements::traffic::Window,
-};
 use accesses::{for_each_write, returned};
 use clocks::Clocks;
 use findings::{Finding, Requested, Status, Topic};
-use histories::{
-    Answer, AnswerRef, ClientId, EventRef, FaultStep, Header, Key, Operation, OperationRef,
-    OutcomeRef, Process, WhatRef, jsonl::Text,
-};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::{
     collections::{BTreeMap, BTreeSet},
     hash::BuildHasher,
 };
 use writes::{Digest, Write, Writes};
+use evidence::Header;
+use histories::{Answer, AnswerRef, ClientId, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef, Process, WhatRef, jsonl::Text};
+use crate::{checks::check::{Check, Facts, Found, Outcome, vacuous, violation}, excuses::{Claim, Premise}, measurements::traffic::Window};
+use plan::config::WorkloadName;
 
-/// The header field by which a run promises to test expiry. Its value is the allowance for clocks.
-pub const FIELD: &str = "expiry-grace-ms";
 pub(crate) const NAME: &str = "expiry";
 
 pub(crate) struct ExpiryCheck {
@@ -65,7 +57,7 @@ impl LateRead {
 impl ExpiryCheck {
     pub fn of(header: &Header) -> Self {
         Self {
-            is_needed: header.fields.get("workload").is_none_or(|it| it != "ycsb-a"),
+            is_needed: header.workload.get() != Some(&WorkloadName::YcsbA),
             has_worked: false,
             clocks: Clocks::of(header),
             keys: FxHashMap::default(),
@@ -187,7 +179,7 @@ impl Check for ExpiryCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, FIELD, "a read after the end of a TTL")
+        header.expiry_grace_ms.is_present().then_some("a read after the end of a TTL")
     }
 
     fn reads_operations(&self) -> bool {

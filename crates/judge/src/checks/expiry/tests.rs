@@ -43,7 +43,7 @@ fn assert_with(header: Value, expected: Status, events: &[Vec<Value>]) {
 
 #[track_caller]
 fn assert_is(expected: Status, events: &[Vec<Value>]) {
-    assert_with(json!({ super::FIELD: 2000 }), expected, events);
+    assert_with(json!({ "expiry-grace-ms": 2000 }), expected, events);
 }
 
 #[test]

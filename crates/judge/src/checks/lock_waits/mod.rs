@@ -15,21 +15,15 @@ mod sleepers;
 #[cfg(test)]
 pub(crate) mod tests;
 
-use crate::{
-    checks::check::{Check, Facts, Found, Outcome, announced, missing},
-    excuses::{Claim, Premise},
-    measurements::traffic::Window,
-    records::{self, quoted},
-    verdict::LockWaits,
-};
 use findings::Finding;
-use histories::{EventRef, Header, What, WhatRef};
 use recent::Recent;
-use serde::Deserialize;
 use std::collections::BTreeMap;
 use transactions::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
+use crate::{checks::check::{Check, Facts, Found, Outcome, announced, missing}, excuses::{Claim, Premise}, measurements::traffic::Window, verdict::LockWaits};
+use evidence::{quoted, Header, Record};
+use histories::EventRef;
 
-/// The name of the check, of its events, and of the header field that promises them.
+/// The name of the check.
 pub const NAME: &str = LockWaits::CHECK;
 const MS: u64 = 1_000_000;
 /// Every request that was sent this long ago is in the history.
@@ -41,11 +35,6 @@ const FINDINGS_MAX: usize = 3;
 const SUSPECTS_MAX: usize = 1_000;
 /// A fault can delay messages or move leaders for this long after it was healed.
 const AFTERMATH_NS: u64 = 3_000 * MS;
-
-/// Returns the events that store a record.
-pub fn events(record: &LockRecord) -> [What; 2] {
-    records::events(NAME, record)
-}
 
 /// The result for one request.
 enum Judged {
@@ -165,7 +154,7 @@ impl Check for LockWaitCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, NAME, "requests for locks")
+        announced(header, LockRecord::PROMISE, "requests for locks")
     }
 
     fn reads_operations(&self) -> bool {
@@ -173,12 +162,7 @@ impl Check for LockWaitCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        let WhatRef::FaultComplete(it) = event.what else { return Ok(()) };
-        if it.step.name() != NAME {
-            return Ok(());
-        }
-        let record = LockRecord::deserialize(it.value())
-            .map_err(|error| format!("event {}: {NAME}: {error}", event.index))?;
+        let Some(record) = evidence::read::<LockRecord>(event).map_err(|error| error.to_string())? else { return Ok(()) };
         self.waits.extend(record.waits);
         self.releases.extend(record.releases);
         self.is_complete |= record.is_last;

@@ -9,6 +9,7 @@
 
 use nemesis::{Membership, RegionId};
 use std::{collections::BTreeMap, ops::Bound};
+use evidence::records::membership::is_part;
 
 /// The check of a majority is polynomial in the replicas, so a report with more is ignored.
 const REPLICAS_MAX: usize = 32;
@@ -43,12 +44,6 @@ fn continues(earlier: &Membership, later: &Membership) -> bool {
             == (earlier.conf_ver, &earlier.voters, &earlier.outgoing)
         // The target of a merge has a `conf_ver` of its own.
         && (later.region == earlier.region || is_part(later, earlier))
-}
-
-/// Returns true if a region has no key that another lacks.
-pub fn is_part(part: &Membership, whole: &Membership) -> bool {
-    let (end, last) = (&part.end.0, &whole.end.0);
-    whole.start.0 <= part.start.0 && (last.is_empty() || !end.is_empty() && end <= last)
 }
 
 fn has_key(members: &Membership, key: &[u8]) -> bool {

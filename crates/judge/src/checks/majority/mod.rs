@@ -11,31 +11,26 @@
 //! of the proof comes later in the history, so `results` decides at the end.
 
 mod access;
-mod earlier_runs;
 mod epochs;
+mod inferred;
 mod results;
 #[cfg(test)]
 pub(crate) mod tests;
 mod trials;
 
-pub use epochs::is_part;
 pub use results::summary;
 
-use crate::{
-    checks::check::{Check, Facts, Outcome},
-    measurements::{outages::Outages, traffic::awake},
-    records::membership::{Record, STEP},
-};
 use access::Access;
-use earlier_runs::EarlierRun;
+use inferred::Inference;
 use epochs::Epochs;
-use histories::{Attempt, ClientId, EventRef, FaultEvent, FaultStep, Header, Process, WhatRef};
 use nemesis::StoreId;
 use proto::kvrpcpb::ApiVersion;
 use rustc_hash::FxHashMap;
-use serde::Deserialize;
 use std::path::Path;
 use trials::{Stake, Trial};
+use histories::{Attempt, ClientId, EventRef, FaultEvent, FaultStep, Process, WhatRef};
+use crate::checks::check::{Check, Facts, Outcome};
+use evidence::{outages::Outages, records::{membership::MembershipRecord, tester::Suspension}, Header, Record};
 
 /// The name of the check, and of its goal.
 pub const NAME: &str = crate::verdict::Warning::MAJORITY;
@@ -49,8 +44,8 @@ pub(crate) struct MajorityCheck {
     lease_ms: Option<u64>,
     outages: Outages,
     epochs: Epochs,
-    /// Present until a record shows that the run has its own evidence.
-    earlier_run: Option<EarlierRun>,
+    /// Present until a record shows that the run records its memberships.
+    inference: Option<Inference>,
     /// The active faults on the rates of clocks, and when the last one ended.
     skewed_clocks: u64,
     clocks_restored_ns: u64,
@@ -64,7 +59,7 @@ pub(crate) struct MajorityCheck {
 
 impl MajorityCheck {
     pub fn of(header: &Header, history: &Path) -> Self {
-        Self { earlier_run: Some(EarlierRun::of(header, history)), ..Self::default() }
+        Self { inference: Some(Inference::of(header, history)), ..Self::default() }
     }
 
     fn observe_step(&mut self, step: &FaultEvent, is_completion: bool, at_ns: u64) {
@@ -81,38 +76,38 @@ impl MajorityCheck {
                 self.clocks_restored_ns = at_ns;
             }
             // A host undoes the faults of a silent tester. Only a store's silence is checked later.
-            (other, _) if other.name() == awake::EVENT => {
-                let begin_ns = step.value()[awake::BEGIN].as_u64().unwrap_or_default();
-                self.outages.end(begin_ns, |it| it.store().is_none() || self.earlier_run.is_some());
+            _ if Suspension::is_step(step) => {
+                let begin_ns = Suspension::of_step(step).map_or(0, |suspension| suspension.begin_ns);
+                self.outages.end(begin_ns, |it| it.store().is_none() || self.inference.is_some());
             }
             _ => {}
         }
-        self.observe_earlier_run(step, is_completion, at_ns);
+        self.infer(step, is_completion, at_ns);
         if active != self.outages.active || epochs != self.epochs.all.len() {
             self.survey();
         }
     }
 
-    fn observe_record(&mut self, record: Record, now_ns: u64) {
+    fn observe_record(&mut self, record: MembershipRecord, now_ns: u64) {
         match record {
-            Record::Setup { api_v2, lease_ms } => {
+            MembershipRecord::Setup { api_v2, lease_ms } => {
                 self.api = if api_v2 { ApiVersion::V2 } else { ApiVersion::V1 };
-                (self.lease_ms, self.earlier_run) = (lease_ms, None);
+                (self.lease_ms, self.inference) = (lease_ms, None);
             }
-            Record::Reported(regions) => {
+            MembershipRecord::Reported(regions) => {
                 for members in regions {
                     self.epochs.add(members, now_ns, None);
                 }
                 self.survey();
             }
-            Record::Confirmed { region, version, conf_ver, at_ns } => {
+            MembershipRecord::Confirmed { region, version, conf_ver, at_ns } => {
                 if let Some(epoch) = self.epochs.last_of_region(region)
                     && (epoch.members.version, epoch.members.conf_ver) == (version, conf_ver)
                 {
                     epoch.confirmed_ns = epoch.confirmed_ns.max(at_ns);
                 }
             }
-            Record::Silent { stores, at_ns } => {
+            MembershipRecord::Silent { stores, at_ns } => {
                 for store in stores {
                     self.outages.note_silent(store, at_ns);
                 }
@@ -148,16 +143,13 @@ impl Check for MajorityCheck {
             {
                 self.completed(client, operation, outcome, event.time_ns);
             }
-            // Another tool's nemesis may have a step of this name, whose value is kept as text.
-            (_, WhatRef::FaultComplete(step))
-                if step.step.name() == STEP && step.value().is_object() =>
-            {
-                let record = Record::deserialize(step.value())
-                    .map_err(|error| format!("event {}: {STEP}: {error}", event.index))?;
-                self.observe_record(record, event.time_ns);
-            }
             (_, WhatRef::FaultInvoke(step)) => self.observe_step(step, false, event.time_ns),
-            (_, WhatRef::FaultComplete(step)) => self.observe_step(step, true, event.time_ns),
+            (_, WhatRef::FaultComplete(step)) => {
+                match evidence::read(event).map_err(|error| error.to_string())? {
+                    Some(record) => self.observe_record(record, event.time_ns),
+                    None => self.observe_step(step, true, event.time_ns),
+                }
+            }
             _ => {}
         }
         Ok(())
@@ -177,7 +169,7 @@ impl Check for MajorityCheck {
     }
 
     fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
-        self.confirm_earlier_run();
+        self.confirm_inferred();
         let examples = self.examples();
         let uncertain = if examples.is_empty() { self.uncertain_requests() } else { Vec::new() };
         self.outcome(facts).reporting(|verdict| {

@@ -4,16 +4,12 @@ use super::{
     Access, MajorityCheck, NAME,
     trials::{Request, Served, Trial},
 };
-use crate::{
-    checks::check::{Facts, Outcome, violation},
-    measurements::outages::{Loss, Outage, has_majority},
-    records::quoted,
-    verdict::Warning,
-};
 use explain::words::moment;
 use findings::{Finding, Requested, Status, Subject, Topic};
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::counted;
+use crate::{checks::check::{Facts, Outcome, violation}, verdict::Warning};
+use evidence::{outages::{Loss, Outage, has_majority}, quoted};
 
 /// The number of undecided requests that a verdict names.
 const UNCERTAIN_MAX: usize = 20;
@@ -195,8 +191,8 @@ impl MajorityCheck {
             None if undecided > 0 => {
                 result(Status::NotTested, &Warning::uncertain_majority(undecided))
             }
-            // An earlier release's run keeps its goals, unless it gives cause for concern.
-            _ if self.earlier_run.is_some() => None,
+            // A run that recorded no memberships did not have this goal.
+            _ if self.inference.is_some() => None,
             Some(summary) => result(Status::Passed, &summary),
             None if was_lost => result(
                 Status::NotTested,

@@ -7,28 +7,19 @@ mod read_paths;
 #[cfg(test)]
 mod tests;
 
-use crate::{
-    Verdict,
-    checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
-    excuses::{Claim, Premise},
-    records::observers::{
-        CHANGE_FEED, ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS,
-    },
-};
 use findings::Kind;
-use histories::{EventRef, Header, WhatRef};
-use serde::Deserialize;
+use crate::{Verdict, checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation}, excuses::{Claim, Premise}};
+use evidence::{records::observers::{CHANGE_FEED, ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS, RaftFaultsReport, ReadPathsReport}, Header, Record, Promise, MalformedRecord, migrate::PathResults};
+use histories::EventRef;
 
-impl ObserverReport {
-    /// Returns its findings and counts. `recorded_ns` is the time of the report, and `awake` says when
+/// Returns the findings and counts of a report. `recorded_ns` is the time of the report, and `awake` says when
     /// the tester had to run to see a stall with some time.
     pub(crate) fn outcome(
-        &mut self,
+        report: &ObserverReport,
         recorded_ns: u64,
         awake: impl Fn(Option<u64>) -> Premise,
     ) -> Outcome {
-        let claims = self.findings.iter_mut().filter_map(|it| {
-            it.at_ns = it.at_ns.or_else(|| crate::records::migrate::time_in_sentence(&it.sentence));
+        let claims = report.findings.iter().filter_map(|it| {
             let (name, sentence) = (&it.name, it.sentence.clone());
             let no_exit = it.at_ns.map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| {
                 Premise::ServersUp { at_ns }
@@ -43,9 +34,8 @@ impl ObserverReport {
             finding.cause.clone_from(&it.cause);
             Some(Claim::new(finding.at(it.at_ns).shown_by(it.evidence.clone()), premises))
         });
-        Outcome { covered: self.counts.clone(), ..Outcome::claiming(claims) }
+        Outcome { covered: report.counts.clone(), ..Outcome::claiming(claims) }
     }
-}
 
 impl Verdict {
     /// The name of the faults that an observer injected. They are in no schedule or list of faults.
@@ -68,22 +58,26 @@ impl Verdict {
 #[derive(Debug)]
 pub(crate) struct ReportFinder {
     name: &'static str,
+    promise: Promise,
+    read: fn(EventRef<'_>) -> Result<Option<ObserverReport>, MalformedRecord>,
     /// The report as a noun phrase, and what its absence means.
     words: [&'static str; 2],
     place: fn(&mut Verdict) -> &mut Option<ObserverReport>,
     is_expected: bool,
     /// The report, with its time.
     report: Option<(ObserverReport, u64)>,
-    reads: Option<read_paths::Reads>,
+    reads: Option<PathResults>,
 }
 
 impl ReportFinder {
     pub(crate) fn of_raft_faults(header: &Header) -> Self {
         Self {
             name: RAFT_FAULTS,
+            promise: RaftFaultsReport::PROMISE,
+            read: |event| Ok(evidence::read(event)?.map(|RaftFaultsReport(report)| report)),
             words: ["the report of the Raft proxy", "the episodes of Raft faults did not end"],
             place: |verdict| &mut verdict.raft_faults,
-            is_expected: header.fields.contains_key(RAFT_FAULTS),
+            is_expected: header.promises(RaftFaultsReport::PROMISE),
             report: None,
             reads: None,
         }
@@ -92,11 +86,13 @@ impl ReportFinder {
     pub(crate) fn of_read_paths(header: &Header) -> Self {
         Self {
             name: READ_PATHS,
+            promise: ReadPathsReport::PROMISE,
+            read: |event| Ok(evidence::read(event)?.map(|ReadPathsReport(report)| report)),
             words: ["the report of the read paths", "the clients of --read-paths did not end"],
             place: |verdict| &mut verdict.read_paths,
-            is_expected: header.fields.contains_key(READ_PATHS),
+            is_expected: header.promises(ReadPathsReport::PROMISE),
             report: None,
-            reads: Some(read_paths::Reads::default()),
+            reads: Some(PathResults::default()),
         }
     }
 }
@@ -107,7 +103,7 @@ impl Check for ReportFinder {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, self.name, self.words[0])
+        announced(header, self.promise, self.words[0])
     }
 
     fn reads_operations(&self) -> bool {
@@ -120,11 +116,7 @@ impl Check for ReportFinder {
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         self.reads.iter_mut().for_each(|it| it.observe(event));
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == self.name
-        {
-            let report = ObserverReport::deserialize(it.value())
-                .map_err(|error| format!("event {}: {}: {error}", event.index, self.name))?;
+        if let Some(report) = (self.read)(event).map_err(|error| error.to_string())? {
             self.report = Some((report, event.time_ns));
         }
         Ok(())
@@ -139,17 +131,17 @@ impl Check for ReportFinder {
             return Outcome::default();
         }
         let place = self.place;
-        let Some((mut report, recorded_ns)) = self.report else {
+        let Some((report, recorded_ns)) = self.report else {
             let why = self.words[1];
             let report = ObserverReport { vacuous: Some(why.into()), ..ObserverReport::default() };
             return Outcome::of([missing(why)])
                 .reporting(move |verdict| *place(verdict) = Some(report));
         };
-        let mut outcome = report.outcome(recorded_ns, |at_ns| {
+        let mut outcome = outcome(&report, recorded_ns, |at_ns| {
             Premise::waited(Premise::WAIT_NS_MAX, at_ns.unwrap_or(recorded_ns))
         });
         match self.reads {
-            Some(reads) => reads.check((&report, recorded_ns), facts, &mut outcome),
+            Some(reads) => read_paths::check(&reads, (&report, recorded_ns), facts, &mut outcome),
             None => outcome.findings.extend(report.vacuous.iter().map(vacuous)),
         }
         outcome.reporting(move |verdict| *place(verdict) = Some(report))

@@ -1,62 +1,23 @@
 //! Gives each read path of a concurrent run its result. A path that served must serve after healing.
 
-use crate::{
-    checks::check::{FRUITLESS_ATTEMPTS, Facts, Outcome, missing, never_worked, stall, vacuous},
-    excuses::{Claim, Premise},
-    records::{
-        migrate::clients_of_paths,
-        observers::{ObserverReport, PathEnd, PathReport},
-    },
-};
 use findings::{Kind, Requested, Status, Topic, excuse::Ground};
-use histories::{
-    ClientId, EventRef, Operation, OperationRef, OutcomeRef, Process, StepKind, WhatRef,
-};
-use std::collections::BTreeMap;
 use text::words::{counted, seconds};
+use crate::{checks::check::{FRUITLESS_ATTEMPTS, Facts, Outcome, missing, never_worked, stall, vacuous}, excuses::{Claim, Premise}};
+use evidence::{records::observers::{ObserverReport, PathEnd, PathReport}, migrate::PathResults};
+use histories::ClientId;
 
-/// Earlier releases made no read after healing. In their runs, a path may be silent for this long.
-const SILENT_MS_MAX: u64 = 30_000;
 const UNSEEN: &str = "was not seen to serve after healing";
-
-/// When each client's last transaction succeeded, and when faults were healed.
-#[derive(Debug, Default)]
-pub(super) struct Reads {
-    served_ns: BTreeMap<ClientId, u64>,
-    healed_ns: Vec<u64>,
-}
-
-impl Reads {
-    pub(super) fn observe(&mut self, event: EventRef<'_>) {
-        match (event.process, event.what) {
-            (
-                Process::Client(id),
-                WhatRef::Complete(
-                    OperationRef::Other(Operation::Transaction(_)),
-                    OutcomeRef::Ok(_),
-                ),
-            ) => {
-                self.served_ns.insert(id, event.time_ns);
-            }
-            (_, WhatRef::FaultComplete(it))
-                if matches!(it.step.kind(), StepKind::Heals | StepKind::Restores) =>
-            {
-                self.healed_ns.push(event.time_ns);
-            }
-            _ => {}
-        }
-    }
 
     /// Adds each path's result, and a finding for each that stopped serving.
     pub(super) fn check(
-        &self,
+        results: &PathResults,
         (report, at_ns): (&ObserverReport, u64),
         facts: &Facts<'_>,
         outcome: &mut Outcome,
     ) {
         let mut own_reason = report.vacuous.clone();
         let has_exit = facts.exits().any(|it| it.covers(at_ns) == Some(true));
-        for (path, PathReport { client, end, lacking, failures }) in self.paths(report, at_ns) {
+        for (path, PathReport { client, end, lacking, failures }) in results.of(report, at_ns) {
             let reads = report.counts.get(&path).copied().unwrap_or(0);
             let sentence = |detail: &str| format!("--read-paths {path} {detail}");
             let (status, detail, claim) = match end {
@@ -111,29 +72,6 @@ impl Reads {
         }
         outcome.findings.extend(own_reason.map(vacuous));
     }
-
-    /// The paths of a report. If an earlier release wrote it, the history shows how they ended.
-    fn paths(&self, report: &ObserverReport, at_ns: u64) -> BTreeMap<String, PathReport> {
-        let clients: BTreeMap<_, _> =
-            report.findings.iter().flat_map(|it| clients_of_paths(&it.sentence)).collect();
-        let has_stopped = |served_ns: &u64| {
-            let since_ns = self.healed_ns.iter().find(|it| *it > served_ns).unwrap_or(served_ns);
-            at_ns.saturating_sub(*since_ns) / 1_000_000 > SILENT_MS_MAX
-        };
-        let mut paths = report.paths.clone();
-        for path in report.counts.keys() {
-            let client = clients.get(&**path).copied();
-            let is_silent = client.and_then(|it| self.served_ns.get(&it)).is_some_and(has_stopped);
-            let end = if is_silent || !report.paths.is_empty() {
-                PathEnd::NotRead
-            } else {
-                PathEnd::Served
-            };
-            paths.entry(path.clone()).or_insert(PathReport::new(client, end));
-        }
-        paths
-    }
-}
 
 fn wrong_read(
     report: &ObserverReport,

@@ -1,17 +1,16 @@
 //! Marks the faults and kinds of operation that the evidence of a failure involves as failed.
 
-use super::ask::Ask;
 use crate::Verdict;
 use findings::{Status, Topic};
-use histories::Header;
+use evidence::Header;
 
 pub(crate) fn blame(run: &mut Verdict, header: &Header) {
     let explanations = &run.explanations;
     let faults = run.confirmed_faults().map(|it| &it.seen);
     let faults: Vec<_> =
         faults.filter(|it| explanations.iter().any(|own| own.faults.contains(&it.fault))).collect();
-    let mut asks = Ask::of_header(header).unwrap_or_default();
-    asks.retain(|ask| faults.iter().any(|it| ask.is_of(it)));
+    let mut asks = header.goals().unwrap_or_default();
+    asks.retain(|ask| faults.iter().any(|it| ask.is_met_by_fault(&it.name, it.fault)));
     for request in run.requests.iter_mut().filter(|it| it.result == Status::Passed) {
         // Transactions are requested by mode, as in `optimistic txn`.
         let name = if request.name.ends_with(" txn") { "txn" } else { &request.name };

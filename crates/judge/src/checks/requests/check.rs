@@ -1,26 +1,13 @@
 //! Gives each request its result.
 
-use super::{
-    ask::{Ask, Evidence, OPTIONS_USED, REQUESTS},
-    operations::{Count, Operations},
-    substitutes,
-};
-use crate::{
-    Verdict,
-    checks::{
-        check::{Check, Facts, Outcome, announced, missing, vacuous},
-        client,
-        end::NAME as END_CHECK,
-    },
-    excuses::{Claim, Premise},
-    measurements::faults_seen::FaultSeen,
-    records::quoted,
-};
 use findings::{Finding, Kind, Requested, Severity, Status};
-use histories::{EventRef, Header, WhatRef};
-use serde::Deserialize;
 use std::collections::BTreeMap;
 use transactions::{Feature, Support, TransactionOption};
+use plan::options::Evidence;
+use crate::{Verdict, checks::{check::{Check, Facts, Outcome, missing, vacuous}, client, end::NAME as END_CHECK}, excuses::{Claim, Premise}, measurements::faults_seen::FaultSeen};
+use evidence::{header::Ask, quoted, Header, records::transactions::OptionsUsed};
+use histories::EventRef;
+use super::{REQUESTS, operations::{Count, Operations}, substitutes};
 
 /// The figure of a request that took effect, or the reason why it did not.
 type Effect = Result<String, String>;
@@ -40,30 +27,27 @@ impl Check for RequestCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, REQUESTS, "the effect of what was requested")
+        header.requests.is_present().then_some("the effect of what was requested")
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         self.operations.observe(event);
-        if let WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == OPTIONS_USED
-        {
-            self.options = BTreeMap::deserialize(it.value())
-                .map_err(|error| format!("event {}: {OPTIONS_USED}: {error}", event.index))?;
+        if let Some(OptionsUsed(counts)) = evidence::read(event).map_err(|error| error.to_string())? {
+            self.options = counts;
         }
         Ok(())
     }
 
     fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
-        let mut asks = match Ask::of_header(facts.header) {
+        let mut asks = match facts.header.goals() {
             Ok(asks) => asks,
             Err(why) => {
-                let why = quoted(&why);
+                let why = quoted(&why.to_string());
                 return Outcome::of([missing(format!("the header's requests are invalid: {why}"))]);
             }
         };
         // Only the tester's own histories have a workload that was asked for.
-        if facts.header.fields.contains_key("concurrency") {
+        if facts.header.concurrency.is_present() {
             asks.extend(self.operations.asks());
         }
         substitutes::note_untested(&mut asks, facts.header, &self.operations);
@@ -104,9 +88,9 @@ impl Check for RequestCheck {
         };
         let mut unmet = unmet(&asks, &results);
         unmet.retain(|it| run.findings.iter().all(|own| own.detail() != it.detail()));
-        // The trials cover only the plan's client, and earlier releases made none.
+        // The trials cover only the plan's client, and a history may have none.
         let is_explained = run.findings.iter().any(|own| own.check == client::NAME);
-        if facts.header.fields.contains_key("concurrency") && !is_explained {
+        if facts.header.concurrency.is_present() && !is_explained {
             unmet.extend(self.operations.fruitless());
         }
         Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64).reporting(
@@ -208,7 +192,7 @@ fn took_effect(times: u64) -> Effect {
 
 fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
     let own: Vec<&FaultSeen> =
-        run.faults.iter().map(|it| &it.seen).filter(|it| ask.is_of(it)).collect();
+        run.faults.iter().map(|it| &it.seen).filter(|it| ask.is_met_by_fault(&it.name, it.fault)).collect();
     let first = own.first().ok_or("it was never injected")?;
     let lacks_election = run.liveness.as_ref().is_some_and(|it| it.is_vacuous);
     // Each of these faults ends with a failover or a stall, unless the end of the run cuts it short.

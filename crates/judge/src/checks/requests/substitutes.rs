@@ -2,21 +2,14 @@
 //!
 //! They still tested the cluster, so their own results stay.
 
-use super::{
-    ask::{Ask, Evidence},
-    operations::Operations,
-};
 use findings::Topic;
-use histories::Header;
-use serde::Deserialize;
-
-/// The header's field with the names of such operations.
-pub const SENT_DIRECTLY: &str = "sent-directly";
+use evidence::{header::Ask, Header};
+use plan::options::Evidence;
+use super::operations::Operations;
 
 pub(super) fn note_untested(asks: &mut Vec<Ask>, header: &Header, operations: &Operations) {
-    let listed = header.fields.get(SENT_DIRECTLY).map(Vec::<String>::deserialize);
-    let Some(Ok(listed)) = listed else { return };
-    let client = header.fields.get("client").and_then(|name| name.as_str()).unwrap_or_default();
+    let Some(listed) = header.sent_directly.get() else { return };
+    let client = header.client.as_str().unwrap_or_default();
     let (mut direct, own): (Vec<_>, Vec<_>) =
         operations.sent().partition(|kind| listed.iter().any(|name| name == kind));
     if own.is_empty() && !direct.is_empty() {

@@ -1,6 +1,5 @@
 //! Each kind of evidence, when it is there, missing or accompanied by a failure.
 
-use super::{Ask, ask::Evidence};
 use crate::{
     RunVerdict, Verdict,
     checks::tests::samples::{Run, exit, nemesis, scan, traffic},
@@ -12,6 +11,8 @@ use findings::{
     Topic,
 };
 use serde_json::{Value, json};
+use evidence::header::Ask;
+use plan::options::Evidence;
 
 fn fault(index: u64, name: &str, state: &str) -> Vec<Value> {
     let value = |it| json!({ "fault": index, "name": name, "stores": [{ "id": 1, "state": it }] });
@@ -147,7 +148,7 @@ fn a_response_that_breaks_the_protocol_costs_the_verdict() {
     for (malformed, verdict) in [(None, RunVerdict::Valid), (Some("oops"), RunVerdict::Unknown)] {
         let report = json!({ "client": "a", "recovery": "served", "malformed": malformed });
         assert_eq!(
-            assess(&[], &nemesis(9, crate::measurements::traffic::PROBE, report)).result(),
+            assess(&[], &nemesis(9, "client-recovery", report)).result(),
             verdict
         );
     }
@@ -163,7 +164,7 @@ fn an_unused_option_is_blamed_on_the_release_only_if_that_lacks_it() {
         );
         let versions = json!([{ "component": "tikv", "version": version }]);
         let header = json!({ "requests": [ask.required_if(true)], "versions": versions });
-        let used = nemesis(9, super::ask::OPTIONS_USED, json!({ "pipelined": 0 }));
+        let used = nemesis(9, "txn-options-used", json!({ "pipelined": 0 }));
         let run = Run::new(header, &[&traffic(), &used]).assess();
         assert_eq!((run.result(), &*run.requests[0].detail), (RunVerdict::Unknown, why));
         assert_eq!(run.needs_newer_release(), version == "7.1.0");

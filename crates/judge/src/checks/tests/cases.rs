@@ -342,11 +342,11 @@ fn reports_of_episodes_list_leaks_last() {
 
 #[test]
 fn a_run_that_stopped_at_its_violation_has_not_tested_too_little() {
-    use crate::measurements::ended_early::Why;
+    use histories::fault::field::EarlyEnd;
     for (read, why, expected) in [
-        (true, Why::BrokenPromise, &[Kind::Isolation][..]),
-        (true, Why::Interrupted, &[Kind::Isolation, Kind::Vacuous, Kind::Interrupted]),
-        (false, Why::BrokenPromise, &[Kind::Vacuous]),
+        (true, EarlyEnd::BrokenPromise, &[Kind::Isolation][..]),
+        (true, EarlyEnd::Interrupted, &[Kind::Isolation, Kind::Vacuous, Kind::Interrupted]),
+        (false, EarlyEnd::BrokenPromise, &[Kind::Vacuous]),
     ] {
         let early = nemesis(9, "ended-early", json!({ "after_ms": 1, "why": why }));
         let mut run = Run::default().with(&samples::transaction(1, "w", "1")).with(&early);

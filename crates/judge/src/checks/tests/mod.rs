@@ -33,16 +33,17 @@ fn failures(assessed: &Verdict) -> BTreeSet<String> {
 
 #[test]
 fn every_check_has_a_sample_and_says_what_it_is_obliged_to_see() {
-    let (samples, nothing) = (samples::all(), histories::Header::default());
+    let (samples, nothing) = (samples::all(), evidence::Header::default());
     let checks = super::all(&nothing, Path::new("history.jsonl"));
     let names: BTreeSet<&str> = checks.iter().map(|it| it.name()).collect();
     assert_eq!(names, samples.iter().map(|it| it.check).collect());
     assert_eq!(names.len(), checks.len());
     for check in checks {
         let sample = samples.iter().find(|it| it.check == check.name()).expect("a sample");
-        let obliged = check.obliged(&histories::Header { fields: sample.complete.header.clone() });
+        let stored = histories::Header { fields: sample.complete.header.clone() };
+        let obliged = check.obliged(&evidence::Header::read(&stored));
         assert_eq!(obliged.is_none(), WITHOUT_EVIDENCE.contains(&check.name()), "{}", check.name());
-        // Runs of earlier releases promised nothing.
+        // An empty header promises nothing.
         assert_eq!(
             check.obliged(&nothing).is_some(),
             check.name() == "traffic",

@@ -20,14 +20,14 @@ use crate::{JudgeError, Verdict, measurements::transaction_evidence::Involved, v
 use checker::{
     Anomalous, AnomalyKind, Counterexample, Dependency, Finding, HistoryVerdict, KeyVerdict,
 };
-use histories::{Header, Source, import::FilePosition, jsonl};
 use run_directory::{OutputKind, plain_file::Fresh};
-use serde_json::json;
 use std::{
     collections::BTreeSet,
     io::{self, BufWriter},
     path::{Path, PathBuf},
 };
+use histories::{Source, import::FilePosition, jsonl};
+use evidence::header::CounterexampleHeader;
 
 /// The number of counterexamples drawn; the others are only in their files.
 const DRAWN_MAX: usize = 3;
@@ -165,17 +165,14 @@ fn is_invalid(key: &KeyVerdict) -> bool {
 
 /// Writes the counterexample of a key, or of an anomaly of transactions, as a history.
 pub fn write_one(of: &str, found: &Counterexample, places: &Places, path: &Path) -> io::Result<()> {
-    let mut header = Header::default();
-    header.fields.insert("counterexample-of".to_owned(), json!(of));
-    header.fields.insert("why".to_owned(), json!(found.sentence));
-    header.fields.insert("original-events".to_owned(), json!(found.operations));
-    if found.may_be_smaller {
-        header.fields.insert("may-be-smaller".to_owned(), json!(true));
-    }
-    let stands: Vec<_> = found.operations.iter().filter_map(|event| places.get(event)).collect();
-    if !stands.is_empty() {
-        header.fields.insert("original-places".to_owned(), json!(stands));
-    }
+    let header = CounterexampleHeader {
+        counterexample_of: of,
+        why: &found.sentence,
+        original_events: &found.operations,
+        may_be_smaller: found.may_be_smaller,
+        original_places: found.operations.iter().filter_map(|event| places.get(event)).collect(),
+    };
+    let header = header.to_stored();
     let mut writer = jsonl::Writer::new(BufWriter::new(Fresh::next_to(path)?), &header)?;
     for event in &found.events {
         writer.write(event)?;

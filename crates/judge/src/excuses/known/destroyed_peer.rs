@@ -5,28 +5,11 @@
 
 use crate::{Verdict, measurements::crashes::signature_of};
 use histories::fault::ExitDiagnosis;
-use nemesis::{Fault, Operation, Verb};
+use evidence::known_bugs::removes_replicas;
 
-/// Its name in the registry.
-pub const DESTROY_RACE: &str = "destroy-races-with-split";
 const MESSAGE: &str = "no entry found for key";
 /// This file indexes the map only with the id of a range.
 const FILE: &str = "raftstore/src/store/fsm/peer.rs:";
-
-/// Returns true if a fault has PD take a replica off a store.
-pub fn removes_replicas(fault: &Fault) -> bool {
-    matches!(
-        fault.action,
-        Verb::Churn
-            | Verb::MoveReplica
-            | Verb::MaxReplicas { .. }
-            | Verb::PauseInChange(_)
-            | Verb::Merge
-            | Verb::MergeLagging
-            | Verb::MergeRollback { .. }
-            | Verb::Operate(Operation::Add | Operation::Decommission)
-    )
-}
 
 /// Returns true if the bug can have caused every crash with this signature.
 pub(crate) fn explains(measured: &Verdict, wanted: &str) -> bool {

@@ -12,24 +12,10 @@ pub(crate) mod stock_scans;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use destroyed_peer::{DESTROY_RACE, removes_replicas};
-pub use lagging_leader::FOLLOWER_READS;
+use crate::Verdict;
+use evidence::{Header, Promise, Record, records::{observers::{ReadPathsReport, RaftFaultsReport}, audit::AuditRecord}};
+use findings::known::{self, Build, Circumstances, Need, Withdrawal};
 
-use crate::{
-    Verdict,
-    records::{
-        audit,
-        observers::{CHANGE_FEED, RAFT_FAULTS},
-    },
-};
-use findings::known::{self, Build, Circumstances, KnownBug, Need, REGISTRY, Withdrawal};
-use histories::Header;
-use plan::config::{Config, Servers, TargetConfig};
-use serde::Deserialize;
-use std::collections::BTreeSet;
-
-/// The header field for [`Circumstances::switched_off`].
-const SWITCHED_OFF: &str = "switched-off";
 /// The number of clients that it takes to make TiKV merge gets.
 const MERGING_CLIENTS_MIN: u64 = 64;
 
@@ -73,41 +59,23 @@ impl Verdict {
     }
 }
 
-/// Returns the header field that lists the settings with which a run rules known bugs out, if any.
-pub fn workarounds_field(config: &Config) -> Option<(String, serde_json::Value)> {
-    let TargetConfig::Binaries(programs) = &config.target else { return None };
-    let is_off = |key: &str, store| {
-        let drawn = programs.stress_groups().iter().flat_map(|group| &group.settings);
-        let all = drawn.chain(&programs.settings).filter(|it| it.key() == key);
-        let last_for = |servers| all.clone().rfind(|it| it.servers() == servers);
-        let last = last_for(Servers::Store(store)).or_else(|| last_for(Servers::Stores));
-        last.is_some_and(|it| it.value().as_bool() == Some(false))
-    };
-    let needed = REGISTRY.iter().flat_map(KnownBug::settings);
-    let off: BTreeSet<&str> =
-        needed.filter(|key| (1..=config.cluster.stores).all(|it| is_off(key, it))).collect();
-    (!off.is_empty()).then(|| (SWITCHED_OFF.to_owned(), off.into_iter().collect()))
-}
-
 pub(crate) fn circumstances(header: &Header, measured: &Verdict) -> Circumstances {
     let mut run = measured.circumstances();
-    run.client = header.fields.get("client").and_then(|it| it.as_str()).unwrap_or_default().into();
+    run.client = header.client.as_str().unwrap_or_default().into();
     run.had = needs_met(header, measured);
-    let switched_off = header.fields.get(SWITCHED_OFF).map(Vec::deserialize);
-    run.switched_off = switched_off.and_then(Result::ok).unwrap_or_default();
+    run.switched_off = header.switched_off.get().cloned().unwrap_or_default();
     run
 }
 
 /// Returns the needs of known bugs that a run met, apart from its faults and settings.
 fn needs_met(header: &Header, measured: &Verdict) -> Vec<Need<'static>> {
-    let promises = |field: &str| header.fields.contains_key(field);
     let totals = measured.interleavings.as_ref().map(|search| &search.totals);
     let has_subscribed = totals.is_some_and(|totals| totals.events.contains_key("subscriptions"));
     // These move leaders without a fault of their own. A round inherits the faults of earlier ones.
-    let moves_leaders = totals.is_some() || promises(RAFT_FAULTS) || promises(audit::NAME);
+    let moves_leaders = totals.is_some() || header.promises(RaftFaultsReport::PROMISE) || header.promises(AuditRecord::PROMISE);
     let all = [
-        (Need::ReplicaReads, promises(FOLLOWER_READS)),
-        (Need::ChangeFeed, promises(CHANGE_FEED) || has_subscribed),
+        (Need::ReplicaReads, header.promises(Promise::FOLLOWER_READS)),
+        (Need::ChangeFeed, header.promises(Promise::CHANGE_FEED) || has_subscribed),
         (Need::LeaderTransfer, moves_leaders),
         (Need::MergedGets, merges_gets(header, measured)),
     ];
@@ -116,8 +84,8 @@ fn needs_met(header: &Header, measured: &Verdict) -> Vec<Need<'static>> {
 
 /// Returns true if a run may have a known bug that only its operations tell from others.
 pub(crate) fn needs_operations(header: &Header) -> bool {
-    header.fields.contains_key(FOLLOWER_READS)
-        || header.fields.contains_key(crate::records::observers::READ_PATHS)
+    header.promises(Promise::FOLLOWER_READS)
+        || header.promises(ReadPathsReport::PROMISE)
         || has_merging_load(header)
 }
 
@@ -135,10 +103,5 @@ pub(crate) fn may_merge_gets(header: &Header, measured: &Verdict) -> bool {
 }
 
 fn has_merging_load(header: &Header) -> bool {
-    let field = |name| header.fields.get(name);
-    let commits_early = ["async-commit", "one-pc"]
-        .iter()
-        .any(|name| field("transactions").is_some_and(|it| it[name] == true));
-    commits_early
-        && field("concurrency").and_then(serde_json::Value::as_u64) >= Some(MERGING_CLIENTS_MIN)
+    header.commits_early() == Some(true) && header.concurrency.get() >= Some(&MERGING_CLIENTS_MIN)
 }

@@ -1,6 +1,5 @@
 //! Known bugs in whole histories, alone and together with violations that they cannot cause.
 
-use super::workarounds_field;
 use crate::checks::tests::samples::{self, Run, nemesis};
 use findings::{Kind, RunVerdict, Status};
 use plan::config::Config;
@@ -137,7 +136,8 @@ fn a_workaround_counts_if_every_store_has_it() {
         let target = json!({ "kind": "binaries", "tikv-server": "a", "pd-server": "b", "settings": settings });
         let target = serde_json::from_value(target).expect("a target");
         let mut run = merged_gets();
-        run.header.extend(workarounds_field(&Config { target, ..Config::default() }));
+        let off = evidence::known_bugs::switched_off(&Config { target, ..Config::default() });
+        run.header.insert("switched-off".into(), off.into());
         assert_eq!(is_known(&run), expected, "{settings}");
     }
 }

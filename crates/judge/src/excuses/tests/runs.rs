@@ -1,16 +1,10 @@
 //! A run for each excuse and known bug, and failures that have nothing to do with them.
 
-use crate::{
-    checks::{
-        audit::known_snapshots,
-        tests::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
-    },
-    excuses::known::{FOLLOWER_READS, feed_tests, restores},
-    measurements::ended_early::Why,
-};
 use findings::known::{KnownBug, Need, REGISTRY};
 use serde_json::{Value, json};
 use std::{ops::Range, sync::LazyLock};
+use histories::fault::field::EarlyEnd;
+use crate::{checks::{audit::known_snapshots, tests::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic}}, excuses::known::{feed_tests, restores}};
 
 pub const SECOND: u64 = 1_000_000_000;
 pub const KNOWN_PANIC: &str = "assertion failed: read.read_index.is_some()";
@@ -71,7 +65,7 @@ pub fn client(at_s: u64, recovery: &Value) -> Vec<Value> {
 /// A run in which [`KNOWN_PANIC`] is known.
 pub fn watched() -> Run {
     let mut run = liveness().with(&traffic());
-    run.header.insert(FOLLOWER_READS.into(), true.into());
+    run.header.insert("follower-reads".into(), true.into());
     run
 }
 
@@ -147,7 +141,7 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         _ => Run::default().with(&exit(5, "crash", bug.matcher.crash?)),
     };
     if bug.needs.contains(&Need::ReplicaReads) {
-        run.header.insert(FOLLOWER_READS.into(), true.into());
+        run.header.insert("follower-reads".into(), true.into());
     }
     let faults = [(Need::PowerFailure, "power-failure"), (Need::LeaderTransfer, "transfer-leader")];
     if let Some((_, fault)) = faults.into_iter().find(|(need, _)| bug.needs.contains(need)) {
@@ -170,7 +164,7 @@ pub fn excused() -> &'static [Excused] {
         };
         let crash = || exit(5, "crash", KNOWN_PANIC);
         let starved = json!({ "region": 9, "conditions": { "cpu-percent": 99 } });
-        let stop = json!({ "after_ms": 1, "why": Why::BrokenPromise });
+        let stop = json!({ "after_ms": 1, "why": EarlyEnd::BrokenPromise });
         let unhealthy = nemesis(310, "not-whole", json!({ "missing": "a store" }));
         let unchecked = json!({ "unchecked": { "check": "gc", "cause": "no response" } });
         let mut all = vec![

@@ -13,16 +13,10 @@ use crate::measurements::{
     traffic::{Traffic, Window},
 };
 use gap::{Gap, Held};
-use histories::{
-    EventRef, FaultEvent, FaultStep, Header, WhatRef,
-    cluster_sample::ProcessWord,
-    fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured, WindowNs},
-};
-use plan::{
-    kind::scenario::{ScenarioConfig, ScenarioName},
-    workload::key_range::CountedRange,
-};
 use serde::Serialize;
+use evidence::Header;
+use histories::{EventRef, FaultEvent, FaultStep, WhatRef, cluster_sample::ProcessWord, fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured, WindowNs}};
+use plan::kind::scenario::{ScenarioConfig, ScenarioName};
 
 /// The weight of a finding in the verdict.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, serde::Deserialize)]
@@ -79,14 +73,10 @@ pub(crate) struct ExperimentFinder {
 impl ExperimentFinder {
     /// The finder for a history whose header names a scenario; None for others.
     pub fn of(header: &Header) -> Option<Self> {
-        let field = |name: &str| header.fields.get(name).cloned();
-        let config: ScenarioConfig = serde_json::from_value(field("scenario")?).ok()?;
-        let range =
-            field("key-count").and_then(|it| serde_json::from_value::<CountedRange>(it).ok());
         Some(Self {
-            config,
-            keys: field("keys").and_then(|keys| keys.as_u64()),
-            counts: range.map(CountFinder::new),
+            config: header.scenario.get()?.clone(),
+            keys: header.keys.get().copied(),
+            counts: header.key_count.get().cloned().map(CountFinder::new),
             paused_at_ns: None,
             resumed_at_ns: None,
             last_ns: 0,

@@ -3,6 +3,7 @@
 use super::*;
 use histories::{Answer, Event, Operation, Outcome, Process, What};
 use serde_json::{Value, json};
+use evidence::Header;
 
 const MS: u64 = 1_000_000;
 
@@ -23,7 +24,7 @@ fn header(config: &ScenarioConfig) -> Header {
         "key-count": { "start": "k", "end": "l", "one-more": "kz" },
     });
     let serde_json::Value::Object(fields) = fields else { panic!("an object") };
-    Header { fields }
+    Header::read(&histories::Header { fields })
 }
 
 fn event(time_ms: u64, process: Process, what: What) -> Event {
@@ -159,7 +160,7 @@ pub(crate) fn failed() -> crate::Verdict {
         tempfile::NamedTempFile::new().expect("a file"),
         header(&config(ScenarioName::TwoStores, true)),
     );
-    let mut writer = histories::jsonl::Writer::new(&file, &header).expect("a header");
+    let mut writer = histories::jsonl::Writer::new(&file, &header.to_stored()).expect("a header");
     for (event, index) in events.into_iter().zip(0..) {
         writer.write(&Event { index, ..event }).expect("written");
     }

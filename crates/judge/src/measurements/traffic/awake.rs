@@ -2,9 +2,7 @@
 
 use super::Window;
 use histories::{EventRef, WhatRef};
-
-pub(crate) const EVENT: &str = "tester-suspended";
-pub(crate) const BEGIN: &str = "begin_ns";
+use evidence::records::tester::Suspension;
 
 /// Disjoint suspensions in order, each with the total length up to its end.
 #[derive(Debug, Clone, Default)]
@@ -13,8 +11,7 @@ pub(crate) struct Suspensions(Vec<(Window, u64)>);
 impl Suspensions {
     pub fn observe(&mut self, event: EventRef<'_>) {
         if let WhatRef::FaultInvoke(it) | WhatRef::FaultComplete(it) = event.what
-            && it.step.name() == EVENT
-            && let Some(begin_ns) = it.value()[BEGIN].as_u64()
+            && let Some(Suspension { begin_ns }) = Suspension::of_step(it)
         {
             self.add(begin_ns, event.time_ns);
         }

@@ -21,9 +21,8 @@ use serde::{Deserialize, Serialize};
 use served::ServiceGaps;
 use std::collections::{BTreeMap, HashMap};
 use successes::Successes;
+use evidence::{Record, records::client::ClientReport};
 
-/// The nemesis event that spans the probe of the client's recovery.
-pub(crate) const PROBE: &str = "client-recovery";
 
 /// The outcomes of operations of one kind.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -182,7 +181,7 @@ impl Traffic {
                 self.work_period.until_ns = Some(event.time_ns);
                 self.service.stop(event.time_ns);
             }
-            WhatRef::FaultInvoke(seen) if seen.step.name() == PROBE => {
+            WhatRef::FaultInvoke(seen) if ClientReport::is_step(seen) => {
                 self.before_probe = Some(self.total().ok);
             }
             _ => {}

@@ -4,10 +4,10 @@
 //! they wrote or should have read, with one neighbour on each side, and the key's lock.
 
 use super::{Involved, TransactionOutcome};
-use crate::records::mvcc::{ColumnFamily, KeyRecords, Record, Ts, shortened};
 use histories::{Key, Mode, Step, jsonl::Text};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use evidence::records::mvcc::{ColumnFamily, KeyRecords, MvccRecord, Ts, shortened};
 
 /// The most records of one excerpt.
 const ROWS_MAX: usize = 40;
@@ -39,7 +39,7 @@ pub struct ExcerptRow {
     pub position: usize,
     /// The record.
     #[serde(flatten)]
-    pub record: Record,
+    pub record: MvccRecord,
     /// The transaction that wrote it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub written_by: Option<usize>,
@@ -117,7 +117,7 @@ pub(super) fn with_found_commit(txn: &Involved, saved: &[&KeyRecords]) -> Involv
 }
 
 /// Returns true for a record that a read can return, unlike a rollback or a lock.
-fn is_version(record: &Record) -> bool {
+fn is_version(record: &MvccRecord) -> bool {
     record.cf == ColumnFamily::Write && matches!(&*record.kind, "Put" | "Del")
 }
 
@@ -141,7 +141,7 @@ fn writes<'a>(txn: &'a Involved, key: &'a Key) -> impl Iterator<Item = &'a Step>
 }
 
 /// A history has no timestamps of failed and unknown transactions, but their values are unique.
-fn wrote(txn: &Involved, key: &Key, record: &Record) -> bool {
+fn wrote(txn: &Involved, key: &Key, record: &MvccRecord) -> bool {
     if let Some(start_ts) = txn.start_ts {
         return record.start_ts == start_ts;
     }

@@ -10,7 +10,6 @@ mod tests;
 
 pub use excerpt::{Excerpt, ExcerptRow};
 
-use crate::records::mvcc::{self, Ts};
 use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use histories::{
     Answer, ClientId, Event, Key, Mode, Operation, Outcome, Process, Step, What, jsonl,
@@ -21,6 +20,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     path::Path,
 };
+use evidence::records::mvcc::{self, Ts};
 
 /// The number of anomalies that get evidence.
 const ANOMALIES_MAX: usize = 5;

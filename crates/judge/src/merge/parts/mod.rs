@@ -9,19 +9,10 @@
 pub mod kept;
 mod sums;
 
-use crate::{
-    Verdict,
-    checks::requests::{self, Ask},
-    measurements::{
-        crashes,
-        ended_early::{EndedEarly, Why},
-        ended_processes::EndedByItself,
-        fault_effect::FaultJudged,
-        modes,
-    },
-    verdict::PartsJudged,
-};
 use checker::Validity;
+use evidence::{header::Ask, records::ending::EndedEarly};
+use histories::fault::field::EarlyEnd;
+use crate::{Verdict, checks::requests, measurements::{crashes, ended_processes::EndedByItself, fault_effect::FaultJudged, modes, ended_early}, verdict::PartsJudged};
 
 /// The number of exits kept from parts, and of findings that repeat an earlier one.
 const REASONS_MAX: usize = 100;
@@ -51,7 +42,7 @@ impl Merged {
 
     /// Notes an interrupt, perhaps before the end of all parts, which should take `of_ms`.
     pub fn interrupted(&mut self, of_ms: u64) {
-        let (after_ms, why) = (self.worked_ms, Why::Interrupted);
+        let (after_ms, why) = (self.worked_ms, EarlyEnd::Interrupted);
         self.early = (after_ms < of_ms).then_some(EndedEarly { after_ms, of_ms: Some(of_ms), why });
     }
 
@@ -131,7 +122,7 @@ impl Merged {
                 ..Verdict::of_nothing("no part was checked")
             };
         }
-        if let Some(interrupted) = self.early.and_then(EndedEarly::finding) {
+        if let Some(interrupted) = self.early.and_then(ended_early::finding) {
             // The last part's own finding has only that part's times.
             self.whole.findings.retain(|it| it.kind != interrupted.kind);
             self.whole.findings.push(interrupted);
@@ -219,7 +210,7 @@ mod tests {
         take(&mut merged, 1, &part(Validity::Valid, false), 10.0);
         let mut cut = part(Validity::Valid, false);
         cut.ended_early =
-            Some(EndedEarly { after_ms: 4_000, of_ms: Some(9_000), why: Why::Interrupted });
+            Some(EndedEarly { after_ms: 4_000, of_ms: Some(9_000), why: EarlyEnd::Interrupted });
         take(&mut merged, 2, &cut, 5.0);
         merged.interrupted(27_000);
         let said = merged.assessment().ended_early.expect("early").to_string();

@@ -2,7 +2,7 @@
 //!
 //! It runs the same checks and the same stage of excuses as the verdict does.
 
-pub use crate::checks::early_stop::stop_events;
+pub use crate::checks::early_stop::stop_record;
 
 use super::finders::Finders;
 use crate::{
@@ -16,8 +16,9 @@ use crate::{
 };
 use checker::{Budget, HistoryVerdict, Options};
 use findings::{Finding, Kind};
-use histories::{Event, EventRef, Header, Process, What};
 use std::{collections::BTreeMap, path::Path};
+use evidence::Header;
+use histories::{Event, EventRef, Process, What};
 
 /// Timestamps, exits and the change feed are recorded with some delay, and can explain a finding.
 const CONFIRMED_AFTER_NS: u64 = 3_000_000_000;

@@ -5,7 +5,6 @@ use crate::{
     RunVerdict,
     checks::tests::samples::{self, Run, liveness, nemesis, stall, traffic},
 };
-use checks::early_stop::EVENT;
 use serde_json::json;
 
 /// The failure at which a run stops, if its last `previewed` events are not recorded yet.
@@ -13,7 +12,7 @@ pub(crate) fn stop(run: &Run, previewed: usize, includes_known: bool) -> Option<
     let folder = run.write();
     let history = folder.path().join("history.jsonl");
     let reader = histories::jsonl::open(&history).expect("a header");
-    let mut prefix = Prefix::new(reader.header().clone(), &history, includes_known);
+    let mut prefix = Prefix::new(evidence::Header::read(reader.header()), &history, includes_known);
     let mut events: Vec<Event> = reader.collect::<Result<_, _>>().expect("well formed");
     let previews: Vec<What> = events.drain(events.len() - previewed..).map(|it| it.what).collect();
     let mut operations = checker::Collector::new();
@@ -68,7 +67,7 @@ fn an_episode_stops_the_run_unless_its_bug_is_known_in_that_version() {
 
 #[test]
 fn a_stop_without_a_failure_is_unknown() {
-    let run = Run::new(json!({}), &[&traffic(), &nemesis(2, EVENT, json!({ "reason": "slow" }))]);
+    let run = Run::new(json!({}), &[&traffic(), &nemesis(2, "failing-fast", json!({ "reason": "slow" }))]);
     assert_eq!(run.assess().result(), RunVerdict::Unknown);
 }
 

@@ -5,11 +5,9 @@
 use crate::terminal::figures::counted;
 use checker::split_tag;
 use histories::Mode;
-use judge::{
-    measurements::transaction_evidence::{Excerpt, ExcerptRow, Involved, TransactionOutcome},
-    records::mvcc::{ColumnFamily, Ts},
-};
 use text::words::listed;
+use evidence::records::mvcc::{ColumnFamily, Ts};
+use judge::measurements::transaction_evidence::{Excerpt, ExcerptRow, Involved, TransactionOutcome};
 
 /// The columns of [`transaction`].
 pub const TRANSACTION_COLUMNS: [&str; 5] =

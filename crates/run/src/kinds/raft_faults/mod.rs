@@ -24,9 +24,6 @@ use crate::{
 use abandoned::{Peers, REMOVED_WITHIN, Replica};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
-use judge::records::observers::{
-    ObserverFinding, ObserverFindingKind, ObserverReport, RAFT_FAULTS,
-};
 use nemesis::{Cluster, Observer, Pool, awake::Instant};
 use parking_lot::Mutex;
 use plan::episodes::raft::{PROMPT_STALE_CHECK, RaftFaults, RaftStep};
@@ -39,6 +36,7 @@ use std::{
 use suspects::Suspects;
 use targets::under_test::UnderTest;
 use tokio::{sync::watch, time::sleep};
+use evidence::{records::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RaftFaultsReport}, Record};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// PD's default would allow a few changes of membership a minute.
@@ -276,7 +274,7 @@ impl Shared<'_> {
         self.session.recording.previews.set(&Source::RaftFaults, || {
             let mut report = ObserverReport::default();
             report.findings.clone_from(&suspects.findings);
-            report.events(RAFT_FAULTS)
+            RaftFaultsReport(report).events()
         });
     }
 
@@ -292,7 +290,7 @@ impl Shared<'_> {
             Some(lack) => Some(format!("an episode of this plan needs {lack}")),
             None => why_vacuous(|it| report.counts.contains_key(it), is_search).map(Into::into),
         };
-        self.session.recording.nemesis_all(report.events(RAFT_FAULTS));
+        self.session.recording.note(&RaftFaultsReport(report));
     }
 }
 

@@ -9,7 +9,6 @@ use crate::{
 use client::DirectClient;
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
-use judge::{evidence::raft_episodes::RaftEpisode, records::observers::ObserverFindingKind};
 use nemesis::{Cluster, awake::Instant};
 use plan::{config::DiskMode, episodes::raft::RaftStep};
 use std::{sync::Arc, time::Duration};
@@ -18,6 +17,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use workload::Workload;
+use evidence::records::{raft_episode::RaftEpisode, observers::ObserverFindingKind};
 
 const AWAIT_MAX: Duration = Duration::from_secs(2);
 /// The number of passes of a failpoint that one step delays, so that a hot path stays usable.
@@ -87,7 +87,7 @@ impl<'a> Range<'a> {
             suspects.lock().begin(self.number, &episode);
             let keys = self.workload.counted_range();
             let keys = (Text(keys.start.into_bytes()), Text(keys.end.into_bytes()));
-            self.shared.session.recording.nemesis_all(RaftEpisode::new(keys, &episode).events());
+            self.shared.session.recording.note(&RaftEpisode::new(keys, &episode));
             let mut held = Vec::new();
             for step in episode.iter().take_while(|_| !*stop.borrow()) {
                 self.step(step, &cast, &mut held).await;

@@ -13,9 +13,9 @@ use futures::{
     future::{BoxFuture, try_join_all},
     stream,
 };
-use judge::records::audit::{Discrepancy, Flaw};
 use reqwest::StatusCode;
 use std::collections::{BTreeMap, BTreeSet};
+use evidence::records::audit::{Discrepancy, Flaw};
 
 pub(super) struct Census<'a> {
     pd: &'a PdHttp,

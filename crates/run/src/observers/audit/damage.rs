@@ -4,7 +4,6 @@
 //! TiKV's metric also counts the snapshots that a removed peer cancels.
 
 use super::snapshot_log::SnapshotLog;
-use judge::records::audit::FailedSnapshot;
 use std::{
     fs::File,
     io::{self, BufRead, BufReader, Seek, SeekFrom},
@@ -12,6 +11,7 @@ use std::{
 };
 use targets::under_test::UnderTest;
 use tokio::task::JoinError;
+use evidence::records::audit::FailedSnapshot;
 
 /// The part of a store's log that follows the beginning of the run.
 #[derive(Debug, Clone)]

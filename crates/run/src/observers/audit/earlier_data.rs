@@ -12,7 +12,6 @@ use futures::future::try_join_all;
 use histories::{
     Answer, Isolation, Key, Mode, Operation, Scan, Step, Transaction, Value, jsonl::Text,
 };
-use judge::records::audit::{Change, Seen};
 use nemesis::awake::Instant;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,6 +19,7 @@ use std::{
 };
 use tokio::time::{sleep, timeout};
 use workload::Workload;
+use evidence::records::audit::{Change, Seen};
 
 /// The most keys of each kind on each side of the round's own.
 const KEYS_MAX: u32 = 1_000;

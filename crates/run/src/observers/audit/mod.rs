@@ -30,7 +30,6 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
 };
-use judge::records::audit::{Part, Record, Report, Seen, Timers};
 use parking_lot::Mutex;
 use placement::Placement;
 use polling::{Failure, Polled, poll};
@@ -45,6 +44,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 use watermark::Watermark;
+use evidence::records::audit::{Part, AuditRecord, Report, Seen, Timers};
 
 /// The time for the audit of an ordinary run, and for that of a round after a signal.
 const BRIEF: Duration = Duration::from_secs(3);
@@ -83,7 +83,7 @@ impl<'a> Audit<'a> {
         if session.stage.cluster.lack_of(&Subject::Audit).is_some() {
             if plan.is_round() {
                 let stores = stores.iter().map(|it| it.id).collect();
-                session.recording.nemesis_all(Record::Unsupported(stores).events());
+                session.recording.note(&AuditRecord::Unsupported(stores));
             }
             return None;
         }
@@ -113,7 +113,7 @@ impl<'a> Audit<'a> {
             None => stage.cluster.timing().await,
         };
         let timers = &Timers { timing, stale_peer_ms: self.stale_peer_ms().await };
-        recording.nemesis_all(Record::Timers(timers.clone().into()).events());
+        recording.note(&AuditRecord::Timers(timers.clone().into()));
         if self.session.is_hurried() {
             for part in Part::ALL {
                 self.skip(part, "the run had already failed");
@@ -182,7 +182,7 @@ impl<'a> Audit<'a> {
             let search = spawn_blocking(move || tail.failed_snapshots());
             let found = search.await.unwrap_or_else(|error| Err(error.into()));
             for failed in found.map_err(|error| format!("store-{store}: {error}"))? {
-                recording.nemesis_all(Record::FailedSnapshot(failed).events());
+                recording.note(&AuditRecord::FailedSnapshot(failed));
             }
         }
         Ok(())
@@ -276,7 +276,7 @@ impl<'a> Audit<'a> {
             Some(monitor) => monitor.doubt_since(began_ns),
             None => Some("the liveness checks, which measure the machine's load, were off".into()),
         };
-        self.session.recording.nemesis_all(Record::Report(Report { part, seen, doubt }).events());
+        self.session.recording.note(&AuditRecord::Report(Report { part, seen, doubt }));
     }
 }
 
@@ -288,7 +288,7 @@ impl Observer<'_> for Audit<'_> {
                 self.run().await;
             }
             if let Err(why) = self.report_failed_snapshots().await {
-                self.session.recording.nemesis_all(Record::UnreadLog(why).events());
+                self.session.recording.note(&AuditRecord::UnreadLog(why));
             }
         })
     }

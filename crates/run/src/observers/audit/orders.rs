@@ -7,7 +7,6 @@ use crate::{observers::liveness::with_starvation, recording::Recording};
 use client::{PdHttp, pd_http::PdRegion};
 use episodes::admin::{NotGiven, Order, OrderedStores};
 use futures::{FutureExt, future::BoxFuture};
-use judge::records::audit::{Discrepancy, Flaw, Part, Record, Report, Seen, Timers};
 use plan::Plan;
 use std::{
     sync::{
@@ -18,6 +17,7 @@ use std::{
 };
 use targets::under_test::UnderTest;
 use tokio::time::sleep;
+use evidence::records::audit::{Discrepancy, Flaw, Part, AuditRecord, Report, Seen, Timers};
 
 const STOP_POLLED_EVERY: Duration = Duration::from_millis(200);
 
@@ -74,7 +74,7 @@ impl OrderAudit {
             Order::MaxReplicas => Part::MaxReplicas,
             Order::Eviction => Part::Eviction,
         };
-        self.recording.nemesis_all(Record::Report(Report { part, seen, doubt }).events());
+        self.recording.note(&AuditRecord::Report(Report { part, seen, doubt }));
         is_met
     }
 
@@ -83,7 +83,7 @@ impl OrderAudit {
             return timers.clone();
         }
         let timers = Timers { timing: self.target.timing().await, stale_peer_ms: None };
-        self.recording.nemesis_all(Record::Timers(timers.clone().into()).events());
+        self.recording.note(&AuditRecord::Timers(timers.clone().into()));
         self.timers.insert(timers).clone()
     }
 }

@@ -6,9 +6,9 @@
 use super::polling::{Failure, Look, Polled};
 use client::{PdHttp, pd_http::PdRegion};
 use futures::{FutureExt, future::BoxFuture};
-use judge::records::audit::{Discrepancy, Flaw};
 use std::collections::BTreeSet;
 use targets::observe::health::{gap, missing_of};
+use evidence::records::audit::{Discrepancy, Flaw};
 
 pub(super) struct Placement<'a>(pub &'a PdHttp);
 

@@ -6,10 +6,10 @@ use client::{
     pd_http::{PdPeer, PdRegion},
 };
 use futures::{FutureExt, future::BoxFuture};
-use judge::records::audit::{Discrepancy, Flaw};
 use std::time::Duration;
 use targets::observe::health::missing_of;
 use tokio::time::sleep;
+use evidence::records::audit::{Discrepancy, Flaw};
 
 const UNDO_TRIES: u32 = 10;
 const UNDO_EVERY: Duration = Duration::from_secs(1);

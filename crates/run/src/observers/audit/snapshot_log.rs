@@ -2,8 +2,8 @@
 //! new ones. It knows no files, and decides nothing.
 
 use explain::timeline::Line;
-use judge::records::audit::FailedSnapshot;
 use std::collections::BTreeMap;
+use evidence::records::audit::FailedSnapshot;
 
 const ROTATION: &str = "encryption: rotate data key.";
 const RECEIVED: &str = "saving all snapshot files";

@@ -18,11 +18,11 @@ use futures::{
     FutureExt,
     future::{BoxFuture, try_join_all},
 };
-use judge::records::audit::{Discrepancy, Flaw};
 use nemesis::awake::Instant;
 use plan::config::WorkloadConfig;
 use std::time::Duration;
 use transactions::TransactionOption::{AsyncCommit, OnePc};
+use evidence::records::audit::{Discrepancy, Flaw};
 
 const DIAGNOSE_AFTER: Duration = Duration::from_secs(3);
 const MVCC_WITHIN: Duration = Duration::from_secs(5);

@@ -17,7 +17,6 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join, join_all, join3, pending},
 };
-use judge::{checks::majority::is_part, records::membership::Record};
 use nemesis::{Family, Membership, RegionId, RegionReport, RegionWatch, StoreId, VotersLost};
 use parking_lot::{Mutex, MutexGuard};
 use proto::kvrpcpb::ApiVersion;
@@ -30,6 +29,7 @@ use std::{
     time::Duration,
 };
 use tokio::time::sleep;
+use evidence::records::membership::{is_part, MembershipRecord};
 
 /// The time between two looks at PD. It grows with the regions, each of which costs a request.
 const REPORT_EVERY: Duration = Duration::from_millis(400);
@@ -66,7 +66,7 @@ impl Memberships {
         simulation: Option<Simulation>,
     ) -> Arc<Self> {
         let api: ApiVersion = stage.plan.config.cluster.api_version.into();
-        recording.nemesis_all(Record::Setup { api_v2: api == ApiVersion::V2, lease_ms }.events());
+        recording.note(&MembershipRecord::Setup { api_v2: api == ApiVersion::V2, lease_ms });
         let users_bound_ms = stage.plan.config.liveness.failover_max_ms.unwrap_or_default();
         Arc::new(Self {
             source: Source::new(stage, simulation),
@@ -125,7 +125,7 @@ impl Memberships {
             regions.insert(region.report.members.region, region);
         }
         if !changed.is_empty() {
-            self.recording.nemesis_all(Record::Reported(changed).events());
+            self.recording.note(&MembershipRecord::Reported(changed));
         }
     }
 
@@ -205,7 +205,7 @@ impl Memberships {
             }
         }
         if !stores.is_empty() {
-            self.recording.nemesis_all(Record::Silent { stores, at_ns }.events());
+            self.recording.note(&MembershipRecord::Silent { stores, at_ns });
         }
     }
 
@@ -217,7 +217,7 @@ impl Memberships {
         if is_current {
             let Membership { version, conf_ver, .. } = seen.report.members;
             self.recording
-                .nemesis_all(Record::Confirmed { region, version, conf_ver, at_ns }.events());
+                .note(&MembershipRecord::Confirmed { region, version, conf_ver, at_ns });
         }
         is_current
     }

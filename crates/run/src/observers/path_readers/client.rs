@@ -4,7 +4,6 @@ use super::{servers::Cluster, tally::Tally};
 use crate::recording::{Client, Recording};
 use client::{Cause, ClientError, Reply, RequestOutcome};
 use histories::{Answer, Committed, Operation, Seen, jsonl::Text};
-use judge::{excuses::known::restores::Restore, records::observers::PathEnd};
 use nemesis::awake::Instant;
 use proto::read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
 use rand::{RngExt, seq::IndexedRandom};
@@ -15,6 +14,7 @@ use std::{
     time::Duration,
 };
 use tokio::sync::watch;
+use evidence::records::observers::{Restore, PathEnd};
 
 /// It rests for twice the time of its last read, within these bounds.
 const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
@@ -180,7 +180,7 @@ impl PathClient {
             gc_fences: with_keys(&seen.gc_fences),
             flushed_locks: with_keys(&seen.flushed_locks),
         };
-        self.recording.nemesis_all(restore.events());
+        self.recording.note(&restore);
     }
 
     fn read(&mut self, via: Via) -> Result<proto::read_paths::Seen, Error> {

@@ -26,7 +26,6 @@ use futures::{
     future::{BoxFuture, try_join_all},
 };
 use histories::{Mode, Operation, Step, Transaction};
-use judge::records::observers::{PathEnd, PathReport, READ_PATHS};
 use nemesis::Verb;
 use plan::workload::read_paths::lacking;
 use proto::read_paths::{Error, Query, ReadPath, Reader, Table, Via};
@@ -42,6 +41,7 @@ use tokio::{
     task::spawn_blocking,
 };
 use transactions::Feature;
+use evidence::{records::observers::{PathEnd, PathReport, ReadPathsReport}, Record};
 
 /// TiKV pauses a log backup after retrying a region for about five minutes.
 const LOG_RETRIES_MS: u64 = 240_000;
@@ -111,7 +111,7 @@ impl<'a> ReadPaths<'a> {
         }
         let mut report = report(&tallies);
         report.paths.extend(readers.lacking);
-        recording.nemesis_all(report.events(READ_PATHS));
+        recording.note(&ReadPathsReport(report));
         let unclosed =
             |it: Tally| Some(format!("cannot stop {}: {}", it.path.name(), it.unclosed?));
         self.unclosed.get_or_init(|| tallies.into_iter().filter_map(unclosed).collect());
@@ -235,7 +235,7 @@ impl PathReaders {
             let recording = Arc::clone(recording);
             spawn_blocking(move || {
                 it.run(&mut client, &read, &stop, |tally| {
-                    let events = || report(std::slice::from_ref(tally)).events(READ_PATHS);
+                    let events = || ReadPathsReport(report(std::slice::from_ref(tally))).events();
                     recording.previews.set(&Source::ReadPaths, events);
                 });
                 (it, client)

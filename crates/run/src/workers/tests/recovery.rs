@@ -2,7 +2,7 @@
 
 use super::*;
 use client::RequestOutcome;
-use judge::checks::client::Recovery;
+use evidence::records::client::Recovery;
 
 const FOREVER_S: u64 = 1 << 20;
 

@@ -17,15 +17,13 @@
 
 mod calls;
 
-use crate::measurements::outages::Outages;
 use calls::{Call, Place, calls};
 use checker::{Collector, Options, Validity};
 use findings::Kind;
 use histories::{Event, Operation, Process};
 use std::collections::BTreeMap;
+use evidence::outages::Outages;
 
-/// The header field of a run whose raw reads go to followers.
-pub const FOLLOWER_READS: &str = "follower-reads";
 /// A slower read is not explained.
 const READ_NS_MAX: u64 = 2_000_000_000;
 /// The findings that a missed write can become.

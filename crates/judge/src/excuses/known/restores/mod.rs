@@ -9,31 +9,15 @@
 //! that it explains.
 
 use super::gets::{self, Version, calls, missed, versions};
-use crate::{measurements::transactions::PromiseFinder, records};
 use checker::{Options, Validity};
-use histories::{ClientId, Event, Header, Key, Process, Value, What, jsonl::Text};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use crate::measurements::transactions::PromiseFinder;
+use evidence::{Header, Record, records::observers::Restore};
+use histories::{Event, Key, Process, Value, What, jsonl::Text};
 
-/// The name of the events.
-const NAME: &str = "restore";
 const GC_FENCE: &str = "restored-gc-fence";
 const EARLY_CHECKPOINT: &str = "early-log-checkpoint";
 const EVIDENCE_MAX: usize = 5;
-
-/// What one restore met of the mechanisms of known bugs.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct Restore {
-    /// The client whose read it is.
-    pub client: ClientId,
-    /// The timestamp of that read.
-    pub ts: u64,
-    /// The keys that the copy has, but hides, each with the fence of its commit record.
-    pub gc_fences: Vec<(Text, u64)>,
-    /// The keys that pipelined transactions still locked, each with its start timestamp.
-    pub flushed_locks: Vec<(Text, u64)>,
-}
 
 /// A bug that explains some rows, and the validity of the history without them.
 pub(crate) struct Explained {
@@ -42,22 +26,9 @@ pub(crate) struct Explained {
     pub rest: Validity,
 }
 
-impl Restore {
-    /// Its pair of events.
-    pub fn events(&self) -> [What; 2] {
-        records::events(NAME, self)
-    }
-
-    fn of(event: &Event) -> Option<Self> {
-        match &event.what {
-            What::FaultComplete(step) if is_restore(event) => Self::deserialize(step.value()).ok(),
-            _ => None,
-        }
-    }
-
     /// Returns the bug that explains a row with this value, and its evidence.
     fn explain(
-        &self,
+        restore: &Restore,
         key: &Key,
         value: Option<&Value>,
         versions: &[Version<'_>],
@@ -66,19 +37,19 @@ impl Restore {
             signs.iter().find(|(signed, _)| signed.0 == *key).map(|(_, ts)| *ts)
         };
         let sentence = |sign: String| {
-            format!("client {} restored {} at {}, {sign}", self.client, Text(key.clone()), self.ts)
+            format!("client {} restored {} at {}, {sign}", restore.client, Text(key.clone()), restore.ts)
         };
-        if let Some(fence) = of_key(&self.gc_fences)
+        if let Some(fence) = of_key(&restore.gc_fences)
             && value.is_none()
-            && is_next_version(versions, self.ts, fence)
+            && is_next_version(versions, restore.ts, fence)
         {
             return Some((
                 GC_FENCE,
                 sentence(format!("with a GC fence at its next version, {fence}")),
             ));
         }
-        let start_ts = of_key(&self.flushed_locks).filter(|start_ts| *start_ts < self.ts)?;
-        let is_of_lock = match missed(versions, self.ts, value)? {
+        let start_ts = of_key(&restore.flushed_locks).filter(|start_ts| *start_ts < restore.ts)?;
+        let is_of_lock = match missed(versions, restore.ts, value)? {
             [only] => only.committed.is_none_or(|committed| committed.start_ts == Some(start_ts)),
             // Only the transaction's other rows may show that it has committed.
             [] => has_unknown_write(versions),
@@ -87,11 +58,10 @@ impl Restore {
         let sign = format!("while the pipelined transaction {start_ts} still locked it");
         is_of_lock.then(|| (EARLY_CHECKPOINT, sentence(sign)))
     }
-}
 
 /// Returns true for the events of a [`Restore`].
 pub(crate) fn is_restore(event: &Event) -> bool {
-    matches!(&event.what, What::FaultInvoke(it) | What::FaultComplete(it) if it.step.name() == NAME)
+    matches!(&event.what, What::FaultInvoke(step) | What::FaultComplete(step) if Restore::is_step(step))
 }
 
 /// Checks a history without the rows that the bugs explain. `None` if they explain none.
@@ -100,7 +70,7 @@ pub(crate) fn check_rest(
     header: &Header,
     options: &Options,
 ) -> Option<Explained> {
-    let restores = events.iter().filter_map(Restore::of);
+    let restores = events.iter().filter_map(|event| evidence::read::<Restore>(event.borrowed()).ok()?);
     let restores: BTreeMap<_, _> =
         restores.map(|restore| ((Process::Client(restore.client), restore.ts), restore)).collect();
     let calls = calls(&events);
@@ -112,7 +82,7 @@ pub(crate) fn check_rest(
         for (step, key, ts, value) in call.gets() {
             let Some(restore) = restores.get(&(client, ts)) else { break };
             let of_key = versions.get(key).map_or(&[][..], Vec::as_slice);
-            if let Some(sign) = restore.explain(key, value, of_key) {
+            if let Some(sign) = explain(restore, key, value, of_key) {
                 rows.extend(call.events.map(|event| (event, step)));
                 signs.push(sign);
             }

@@ -16,7 +16,6 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, WindowNs},
 };
-use judge::measurements::key_count::KeyCounts;
 use nemesis::{Cluster, Observer, Region, SharedState, Store, TargetError, awake::Instant};
 use parking_lot::{Mutex, MutexGuard};
 use plan::{kind::scenario::ScenarioConfig, workload::key_range::CountedRange};
@@ -24,6 +23,7 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;
 use tokio::sync::watch;
+use evidence::records::key_counts::KeyCounts;
 
 /// The time between two questions to PD.
 const POLL: Duration = Duration::from_millis(100);

@@ -1,8 +1,8 @@
-//! What a run records of its client: one nemesis event, whose value is a [`ClientReport`].
+//! What a run records of the client under test. The two events of the [`ClientReport`] enclose the
+//! requests that test its recovery after healing.
 
-use super::FIELD;
+use crate::Record;
 use findings::progress::Attempts;
-use histories::{FaultEvent, What};
 use liveness::FailureStreak;
 use serde::{Deserialize, Serialize};
 
@@ -61,7 +61,7 @@ pub enum Recovery {
     Hanging {
         /// Their number.
         processes: usize,
-        /// The kind of request of the first. Earlier releases did not record it.
+        /// The kind of request of the first; empty if it is not known.
         #[serde(default)]
         request: String,
         /// For how long the cluster served meanwhile.
@@ -85,15 +85,6 @@ pub struct ClientExit {
     pub stderr: Vec<String>,
 }
 
-impl ClientReport {
-    /// The event that precedes the requests of the probe.
-    pub fn invocation() -> What {
-        What::FaultInvoke(FaultEvent::read(FIELD.to_owned(), serde_json::json!({})))
-    }
-
-    /// The event that records it.
-    pub fn completion(&self) -> What {
-        let value = serde_json::to_value(self).unwrap_or_default();
-        What::FaultComplete(FaultEvent::read(FIELD.to_owned(), value))
-    }
+impl Record for ClientReport {
+    const NAME: &str = "client-recovery";
 }

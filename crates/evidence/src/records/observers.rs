@@ -1,7 +1,7 @@
 //! The reports of observers that run alongside the clients, such as the proxy of Raft messages.
 
-use super::events;
-use histories::{ClientId, What};
+use crate::{Promise, Record};
+use histories::{ClientId, jsonl::Text};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const RAFT_FAULTS: &str = "raft-faults";
 
 /// The same for the subscribers of the change feed.
-pub const CHANGE_FEED: &str = "change-feed";
+pub const CHANGE_FEED: &str = Promise::CHANGE_FEED.name();
 
 /// The header field and the check of the clients that read through other paths, such as restores.
 pub const READ_PATHS: &str = "read-paths";
@@ -75,11 +75,40 @@ impl ObserverFinding {
     }
 }
 
-impl ObserverReport {
-    /// The events that record it under an observer's name.
-    pub fn events(&self, observer: &str) -> [What; 2] {
-        events(observer, self)
-    }
+/// The report of the proxy of Raft messages.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct RaftFaultsReport(pub ObserverReport);
+
+impl Record for RaftFaultsReport {
+    const NAME: &str = RAFT_FAULTS;
+}
+
+/// The report of the clients that read through other paths.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct ReadPathsReport(pub ObserverReport);
+
+impl Record for ReadPathsReport {
+    const NAME: &str = READ_PATHS;
+}
+
+/// The signs of known bugs in one read from a restored backup.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Restore {
+    /// The client whose read it is.
+    pub client: ClientId,
+    /// The timestamp of that read.
+    pub ts: u64,
+    /// The keys that the copy has, but hides, each with the fence of its commit record.
+    pub gc_fences: Vec<(Text, u64)>,
+    /// The keys that pipelined transactions still locked, each with its start timestamp.
+    pub flushed_locks: Vec<(Text, u64)>,
+}
+
+impl Record for Restore {
+    const NAME: &str = "restore";
 }
 
 /// How one read path ended.

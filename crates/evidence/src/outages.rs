@@ -17,19 +17,27 @@ use std::{
 /// Further outages at the same time are ignored, which can only hide a violation.
 const ACTIVE_MAX: usize = 64;
 
+/// What an outage takes from the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Loss {
+pub enum Loss {
+    /// A store is paused.
     Paused(StoreId),
+    /// A store's process is gone.
     Killed(StoreId),
     /// The pairs of stores of which the first cannot reach the second.
     Links(BTreeSet<[StoreId; 2]>),
 }
 
+/// One loss, and the time for which it certainly lasted.
 #[derive(Debug, Clone)]
-pub(crate) struct Outage {
+pub struct Outage {
+    /// What was lost.
     pub loss: Loss,
+    /// The index of its fault in the plan.
     pub fault: Option<u64>,
+    /// When the fault's step completed.
     pub begin_ns: u64,
+    /// When healing began; `u64::MAX` until then.
     pub end_ns: u64,
     /// The time until which its effect was seen. Someone else may have undone the fault.
     pub seen_until_ns: u64,
@@ -38,9 +46,10 @@ pub(crate) struct Outage {
 /// The outages of a history so far.
 #[derive(Debug, Clone, Default)]
 pub struct Outages {
-    pub(crate) all: Vec<Outage>,
+    /// All of them, in the order in which they began.
+    pub all: Vec<Outage>,
     /// The indexes of those that have not ended, the oldest first.
-    pub(crate) active: Vec<usize>,
+    pub active: Vec<usize>,
     /// The steps that have begun to take stores down or to cut links, by fault.
     begun: BTreeMap<Option<u64>, FaultEvent>,
     last_of_store: BTreeMap<StoreId, usize>,
@@ -48,6 +57,7 @@ pub struct Outages {
 }
 
 impl Outage {
+    /// The store that is down; `None` for a partition.
     pub fn store(&self) -> Option<StoreId> {
         match self.loss {
             Loss::Paused(store) | Loss::Killed(store) => Some(store),
@@ -55,9 +65,10 @@ impl Outage {
         }
     }
 
+    /// Returns true if the store is down, or at either end of a cut link.
     pub fn affects(&self, store: StoreId) -> bool {
         match &self.loss {
-            Loss::Links(links) => links.iter().any(|it| it.contains(&store)),
+            Loss::Links(links) => links.iter().any(|link| link.contains(&store)),
             _ => self.store() == Some(store),
         }
     }
@@ -65,32 +76,34 @@ impl Outage {
 
 /// Returns true if some replica can exchange messages with a majority in spite of these outages.
 /// With `asked`, that store must also reach the replica and hear from it, if only through others.
-pub(crate) fn has_majority<'a>(
+pub fn has_majority<'a>(
     members: &Membership,
     asked: Option<StoreId>,
     outages: &(impl Iterator<Item = &'a Outage> + Clone),
 ) -> bool {
     let reaches = |from, to| {
-        outages.clone().all(|it| match &it.loss {
+        outages.clone().all(|outage| match &outage.loss {
             Loss::Paused(store) | Loss::Killed(store) => ![from, to].contains(store),
             Loss::Links(links) => !links.contains(&[from, to]),
         })
     };
     let has_path = |from, to| {
-        let (mut frontier, mut others) = (vec![from], members.stores());
+        let mut frontier = vec![from];
+        let mut others = members.stores();
         while let Some(store) = frontier.pop() {
-            frontier.extend(others.extract_if(.., |it| reaches(store, *it)));
+            frontier.extend(others.extract_if(.., |other| reaches(store, *other)));
         }
         !others.contains(&to)
     };
     members.halves().flatten().any(|&leader| {
         members.has_majority(|voter| reaches(leader, voter) && reaches(voter, leader))
-            && asked.is_none_or(|it| has_path(it, leader) && has_path(leader, it))
+            && asked.is_none_or(|store| has_path(store, leader) && has_path(leader, store))
     })
 }
 
 impl Outages {
-    pub(crate) fn of_events(events: &[Event]) -> Self {
+    /// The outages of a whole history.
+    pub fn of_events(events: &[Event]) -> Self {
         let mut outages = Self::default();
         for event in events {
             outages.observe(&event.what, event.time_ns);
@@ -108,19 +121,19 @@ impl Outages {
     }
 
     /// Returns true if a fault had a store down for the whole of a time.
-    pub(crate) fn was_down(&self, store: StoreId, during: Range<u64>) -> bool {
-        let earlier = &self.all[..self.all.partition_point(|it| it.begin_ns < during.start)];
+    pub fn was_down(&self, store: StoreId, during: Range<u64>) -> bool {
+        let earlier = &self.all[..self.all.partition_point(|outage| outage.begin_ns < during.start)];
         earlier
             .iter()
-            .rfind(|it| it.store() == Some(store))
-            .is_some_and(|it| it.end_ns > during.end)
+            .rfind(|outage| outage.store() == Some(store))
+            .is_some_and(|outage| outage.end_ns > during.end)
     }
 
     /// Returns true if a partition kept one of two stores from reaching the other for the whole of
     /// a time.
-    pub(crate) fn were_apart(&self, [one, other]: [StoreId; 2], during: Range<u64>) -> bool {
-        let earlier = &self.all[..self.all.partition_point(|it| it.begin_ns < during.start)];
-        earlier.iter().filter(|it| it.end_ns > during.end).any(|it| match &it.loss {
+    pub fn were_apart(&self, [one, other]: [StoreId; 2], during: Range<u64>) -> bool {
+        let earlier = &self.all[..self.all.partition_point(|outage| outage.begin_ns < during.start)];
+        earlier.iter().filter(|outage| outage.end_ns > during.end).any(|outage| match &outage.loss {
             Loss::Links(links) => links.contains(&[one, other]) || links.contains(&[other, one]),
             Loss::Paused(_) | Loss::Killed(_) => false,
         })
@@ -128,23 +141,23 @@ impl Outages {
 
     /// Returns true if a region has no majority now, or a partition may keep a replica from it.
     pub fn endanger(&self, members: &Membership) -> bool {
-        let mut partitions = self.of(&self.active).filter(|it| it.store().is_none());
+        let mut partitions = self.of(&self.active).filter(|outage| outage.store().is_none());
         self.take_majority_of(members)
-            || partitions.any(|it| members.halves().flatten().any(|store| it.affects(*store)))
+            || partitions.any(|outage| members.halves().flatten().any(|store| outage.affects(*store)))
     }
 
     /// Returns true if a region has no majority now.
-    pub(crate) fn take_majority_of(&self, members: &Membership) -> bool {
+    pub fn take_majority_of(&self, members: &Membership) -> bool {
         !has_majority(members, None, &self.of(&self.active))
     }
 
     /// The stores that are down now, each with the time since when.
     pub fn stores_down(&self) -> BTreeMap<StoreId, u64> {
-        self.of(&self.active).filter_map(|it| Some((it.store()?, it.begin_ns))).collect()
+        self.of(&self.active).filter_map(|outage| Some((outage.store()?, outage.begin_ns))).collect()
     }
 
     /// Takes the beginning of a step.
-    pub(crate) fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub fn invoked(&mut self, step: &FaultEvent, at_ns: u64) {
         let fault = step.get(field::FAULT);
         match (&step.step, step.step.kind()) {
             (FaultStep::StartPartition, _) | (_, StepKind::Hurts) => {
@@ -152,18 +165,18 @@ impl Outages {
             }
             // The healing at the end of a run names no fault.
             (FaultStep::StopPartition, _) => {
-                self.end(at_ns, |it| {
-                    it.store().is_none() && (fault.is_none() || it.fault == fault)
+                self.end(at_ns, |outage| {
+                    outage.store().is_none() && (fault.is_none() || outage.fault == fault)
                 });
             }
             (_, StepKind::Heals) => {
                 let stores = step.stores();
                 // On other hosts, a new process escapes a partition until its rules are renewed.
                 let restarts = step.step == FaultStep::Start;
-                self.end(at_ns, |it| {
-                    let mut ids = stores.iter().map(|it| it.id.or(it.older_id));
-                    (restarts || it.store().is_some())
-                        && (stores.is_empty() || ids.any(|id| id.is_none_or(|id| it.affects(id))))
+                self.end(at_ns, |outage| {
+                    let mut ids = stores.iter().map(|store| store.id.or(store.older_id));
+                    (restarts || outage.store().is_some())
+                        && (stores.is_empty() || ids.any(|id| id.is_none_or(|id| outage.affects(id))))
                 });
             }
             _ => {}
@@ -171,7 +184,7 @@ impl Outages {
     }
 
     /// Takes the end of a step.
-    pub(crate) fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
+    pub fn completed(&mut self, step: &FaultEvent, at_ns: u64) {
         let fault = step.get(field::FAULT);
         if step.step == FaultStep::StopPartition
             && let Some(index) = self.partition_of_fault.remove(&fault)
@@ -179,11 +192,14 @@ impl Outages {
         {
             self.all[index].seen_until_ns = at_ns;
         }
-        if self.begun.get(&fault).is_none_or(|it| it.step != step.step) {
+        if self.begun.get(&fault).is_none_or(|begun| begun.step != step.step) {
             return;
         }
-        let begun = self.begun.remove(&fault).filter(|_| step.get(field::ERROR).is_none());
-        for loss in begun.map_or_default(|it| losses(&it, step)) {
+        let Some(begun) = self.begun.remove(&fault) else { return };
+        if step.get(field::ERROR).is_some() {
+            return;
+        }
+        for loss in losses(&begun, step) {
             if self.active.len() == ACTIVE_MAX {
                 break;
             }
@@ -198,20 +214,23 @@ impl Outages {
         }
     }
 
-    pub(crate) fn note_silent(&mut self, store: StoreId, at_ns: u64) {
+    /// Notes that a store did not respond at this time, which confirms its last outage until then.
+    pub fn note_silent(&mut self, store: StoreId, at_ns: u64) {
         if let Some(index) = self.last_of_store.get(&store) {
             self.all[*index].seen_until_ns = at_ns;
         }
     }
 
-    pub(crate) fn end(&mut self, at_ns: u64, is_over: impl Fn(&Outage) -> bool) {
+    /// Ends the active outages for which `is_over` is true.
+    pub fn end(&mut self, at_ns: u64, is_over: impl Fn(&Outage) -> bool) {
         let over: Vec<_> = self.active.extract_if(.., |index| is_over(&self.all[*index])).collect();
         for index in over {
             self.all[index].end_ns = at_ns;
         }
     }
 
-    pub(crate) fn of<'a>(
+    /// The outages with these indexes.
+    pub fn of<'a>(
         &'a self,
         indexes: &'a [usize],
     ) -> impl Iterator<Item = &'a Outage> + Clone {
@@ -229,7 +248,7 @@ fn losses(begun: &FaultEvent, ended: &FaultEvent) -> Vec<Loss> {
     }
     // Kubernetes replaces a pod at once, and stores may find the new one before the tester does.
     let fault = begun.get(field::NAME).and_then(|name| Fault::named(&name));
-    if fault.is_some_and(|it| it.action == Verb::DeletePod) {
+    if fault.is_some_and(|fault| fault.action == Verb::DeletePod) {
         return Vec::new();
     }
     let loss = |store: field::StoreSaid| match store.state? {

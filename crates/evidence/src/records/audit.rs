@@ -1,6 +1,6 @@
 //! The `audit` events of a history, which docs/audit.md specifies.
 
-use histories::What;
+use crate::Record;
 use liveness::Timing;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -8,18 +8,16 @@ use std::fmt;
 /// The name of the check, of its events, and of the header field that requires them.
 pub const NAME: &str = "audit";
 
-/// One piece of evidence.
+/// One piece of evidence for the audit.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Record {
+pub enum AuditRecord {
     /// It precedes the reports.
     Timers(Box<Timers>),
     /// The end of one part.
     Report(Report),
     /// A snapshot that a store could not apply.
     FailedSnapshot(FailedSnapshot),
-    /// A failed snapshot in a sentence, as earlier releases recorded it.
-    Damage(String),
     /// The stores' logs could not be searched for failed snapshots, for this reason.
     UnreadLog(String),
     /// These stores are not TiKV: they are embedded ones that stand in for it.
@@ -51,7 +49,7 @@ impl fmt::Display for FailedSnapshot {
     }
 }
 
-/// What the bounds follow from.
+/// The timers that determine the audit's bounds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Timers {
@@ -138,9 +136,9 @@ pub struct Discrepancy {
 impl Discrepancy {
     /// Its store, if that runs an initialised peer which PD does not list. Only the sentence records
     /// whether the peer is initialised.
-    pub(crate) fn stale_store(&self) -> Option<u64> {
+    pub fn stale_store(&self) -> Option<u64> {
         let is_stale = matches!(self.flaw, Flaw::StrayReplica | Flaw::OrphanReplica);
-        self.store.filter(|_| is_stale && !self.sentence.contains("uninitialised"))
+        if is_stale && !self.sentence.contains("uninitialised") { self.store } else { None }
     }
 }
 
@@ -197,16 +195,13 @@ pub struct Change {
     pub has_ttl: bool,
 }
 
-impl Record {
-    /// Its pair of events.
-    pub fn events(&self) -> [What; 2] {
-        super::events(NAME, self)
-    }
+impl Record for AuditRecord {
+    const NAME: &str = NAME;
 }
 
 impl Part {
     /// The parts of a search of administration.
-    pub(crate) const ORDERS: [Self; 4] =
+    pub const ORDERS: [Self; 4] =
         [Self::VoterRule, Self::LearnerRule, Self::MaxReplicas, Self::Eviction];
     /// The parts of a round.
     pub const ALL: [Self; 6] = [

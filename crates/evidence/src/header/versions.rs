@@ -1,7 +1,7 @@
 //! The versions of the servers under test, from the field `versions` of a history's header.
 
-use crate::records::quoted;
-use histories::Header;
+use super::Header;
+use crate::quoted;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -21,16 +21,19 @@ pub struct TestedVersion {
     pub commit: String,
 }
 
+impl Header {
+    /// Returns the builds of the servers, without malformed entries.
+    pub fn tested_versions(&self) -> Vec<TestedVersion> {
+        let entries = self.versions.elements().iter();
+        entries.filter_map(TestedVersion::decode).take(VERSIONS_MAX).collect()
+    }
+}
+
 impl TestedVersion {
-    /// Reads the versions of a header, skipping malformed entries.
-    pub(crate) fn all_of(header: &Header) -> Vec<Self> {
-        let read = |entry: &serde_json::Value| {
-            let text = |name: &str| entry[name].as_str().map(quoted);
-            let commit = text("commit").unwrap_or_default();
-            Some(Self { component: text("component")?, version: text("version")?, commit })
-        };
-        let entries = header.fields.get("versions").and_then(|it| it.as_array());
-        entries.into_iter().flatten().filter_map(read).take(VERSIONS_MAX).collect()
+    fn decode(entry: &serde_json::Value) -> Option<Self> {
+        let text = |name: &str| entry[name].as_str().map(quoted);
+        let commit = text("commit").unwrap_or_default();
+        Some(Self { component: text("component")?, version: text("version")?, commit })
     }
 }
 
@@ -44,7 +47,7 @@ impl fmt::Display for TestedVersion {
         };
         write!(f, "{name} {version}")?;
         // A build outside of Git reports a placeholder.
-        let is_hash = !commit.is_empty() && commit.bytes().all(|it| it.is_ascii_hexdigit());
+        let is_hash = !commit.is_empty() && commit.bytes().all(|byte| byte.is_ascii_hexdigit());
         if is_hash { write!(f, " ({commit:.COMMIT_SHOWN$})") } else { Ok(()) }
     }
 }

@@ -40,7 +40,7 @@ pub struct KeyRecords {
     /// The store that responded.
     pub store: u64,
     /// The lock if there is one, then the other records, newest first.
-    pub records: Vec<Record>,
+    pub records: Vec<MvccRecord>,
     /// True if older records were left out.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub truncated: bool,
@@ -49,7 +49,7 @@ pub struct KeyRecords {
 /// A lock, a write record, or a value that belongs to neither.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Record {
+pub struct MvccRecord {
     /// The column family.
     pub cf: ColumnFamily,
     /// TiKV's name of the type, such as `Put`, `Del`, `Lock` or `Rollback`; empty for a value.
@@ -90,13 +90,15 @@ pub fn shortened(value: &[u8]) -> Text {
 }
 
 /// Reads the records of these keys. A missing file and malformed lines are skipped.
-pub(crate) fn read(run: &RunDirectory, keys: &BTreeSet<&Key>) -> BTreeMap<Key, KeyRecords> {
+pub fn read(run: &RunDirectory, keys: &BTreeSet<&Key>) -> BTreeMap<Key, KeyRecords> {
     let mut found = BTreeMap::new();
     let Ok(file) = plain_file::open(&run.mvcc()) else { return found };
     plain_file::each_line(BufReader::new(file), |line| {
-        let records = serde_json::from_slice::<KeyRecords>(line).ok();
-        found
-            .extend(records.filter(|it| keys.contains(&it.key.0)).map(|it| (it.key.0.clone(), it)));
+        if let Ok(records) = serde_json::from_slice::<KeyRecords>(line)
+            && keys.contains(&records.key.0)
+        {
+            found.insert(records.key.0.clone(), records);
+        }
     });
     found
 }

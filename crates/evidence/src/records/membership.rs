@@ -1,16 +1,14 @@
-//! The `membership` events of a history, which this crate's README.md specifies.
+//! The evidence of the majority check: each region's voters over time, and which stores were silent.
 
-use histories::What;
+use crate::Record;
+use histories::FaultEvent;
 use nemesis::{Membership, RegionId, StoreId};
 use serde::{Deserialize, Serialize};
-
-/// The name of the events.
-pub const STEP: &str = "membership";
 
 /// One piece of evidence for the majority check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", rename_all_fields = "kebab-case")]
-pub enum Record {
+pub enum MembershipRecord {
     /// It precedes all others.
     Setup {
         /// True if the cluster uses API version 2.
@@ -40,9 +38,19 @@ pub enum Record {
     },
 }
 
-impl Record {
-    /// Its pair of events.
-    pub fn events(&self) -> [What; 2] {
-        super::events(STEP, self)
+impl Record for MembershipRecord {
+    const NAME: &str = "membership";
+
+    /// Jepsen has a nemesis of this name. The importer keeps the value of its steps as text.
+    fn is_step(step: &FaultEvent) -> bool {
+        step.step.name() == Self::NAME && step.value().is_object()
     }
 }
+
+/// Returns true if a region's key range lies within that of another.
+pub fn is_part(part: &Membership, whole: &Membership) -> bool {
+    let end = &part.end.0;
+    let last = &whole.end.0;
+    whole.start.0 <= part.start.0 && (last.is_empty() || !end.is_empty() && end <= last)
+}
+

@@ -1,0 +1,21 @@
+//! Every [`Record`](crate::Record), by topic. FORMATS.md specifies their stored form.
+//!
+//! To add one, define a type that serde can write and read, and give it a name:
+//!
+//! ```ignore
+//! impl Record for DiskUsage {
+//!     const NAME: &str = "disk-usage";
+//! }
+//! ```
+
+pub mod audit;
+pub mod client;
+pub mod ending;
+pub mod key_counts;
+pub mod membership;
+pub mod mvcc;
+pub mod observers;
+pub mod raft_episode;
+pub mod searches;
+pub mod tester;
+pub mod transactions;
