@@ -5,9 +5,9 @@ use crate::{
     excerpt,
     place::{Place, cluster::Cluster, judgement, latest_verdict, run_in},
 };
+use histories::fault::field::EarlyEnd;
 use insta::assert_snapshot;
 use std::path::Path;
-use histories::fault::field::EarlyEnd;
 
 /// Returns the lines of parts.jsonl.
 fn parts(dir: &Path) -> Vec<serde_json::Value> {

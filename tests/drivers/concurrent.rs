@@ -5,7 +5,9 @@
 use super::front::{Call, Front};
 use crate::place::{Place, tested::is_tested};
 use client::direct::unary;
+use evidence::records::observers::ObserverReport;
 use futures::{FutureExt, StreamExt};
+use judge::Verdict;
 use prost::{Message, bytes::Bytes, encoding};
 use proto::kvrpcpb::{Context, KvPair, LockInfo, ScanRequest, ScanResponse};
 use std::sync::{
@@ -13,8 +15,6 @@ use std::sync::{
     atomic::{AtomicU64, Ordering::Relaxed},
 };
 use tonic::Status;
-use evidence::records::observers::ObserverReport;
-use judge::Verdict;
 
 const DAG: i64 = 103;
 

@@ -1,9 +1,9 @@
 //! Real TiKV responds to all of the audit's requests, and comes to rest.
 
 use super::execution::{kept_on_failure, programs};
+use evidence::records::audit::Part;
 use plan::Plan;
 use std::fs;
-use evidence::records::audit::Part;
 
 #[test]
 #[ignore = "needs real binaries in TIKV_SERVER and PD_SERVER: see docs/real-tikv.md"]

@@ -35,7 +35,8 @@ pub fn switched_off(config: &Config) -> Vec<String> {
         let effective = last_for(Servers::Store(store)).or_else(|| last_for(Servers::Stores));
         effective.is_some_and(|setting| setting.value().as_bool() == Some(false))
     };
-    let is_off_everywhere = |key: &&str| (1..=config.cluster.stores).all(|store| is_off(key, store));
+    let is_off_everywhere =
+        |key: &&str| (1..=config.cluster.stores).all(|store| is_off(key, store));
     let needed: BTreeSet<&str> = REGISTRY.iter().flat_map(KnownBug::settings).collect();
     needed.into_iter().filter(is_off_everywhere).map(str::to_owned).collect()
 }

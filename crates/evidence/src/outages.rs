@@ -122,7 +122,8 @@ impl Outages {
 
     /// Returns true if a fault had a store down for the whole of a time.
     pub fn was_down(&self, store: StoreId, during: Range<u64>) -> bool {
-        let earlier = &self.all[..self.all.partition_point(|outage| outage.begin_ns < during.start)];
+        let earlier =
+            &self.all[..self.all.partition_point(|outage| outage.begin_ns < during.start)];
         earlier
             .iter()
             .rfind(|outage| outage.store() == Some(store))
@@ -132,10 +133,15 @@ impl Outages {
     /// Returns true if a partition kept one of two stores from reaching the other for the whole of
     /// a time.
     pub fn were_apart(&self, [one, other]: [StoreId; 2], during: Range<u64>) -> bool {
-        let earlier = &self.all[..self.all.partition_point(|outage| outage.begin_ns < during.start)];
-        earlier.iter().filter(|outage| outage.end_ns > during.end).any(|outage| match &outage.loss {
-            Loss::Links(links) => links.contains(&[one, other]) || links.contains(&[other, one]),
-            Loss::Paused(_) | Loss::Killed(_) => false,
+        let earlier =
+            &self.all[..self.all.partition_point(|outage| outage.begin_ns < during.start)];
+        earlier.iter().filter(|outage| outage.end_ns > during.end).any(|outage| {
+            match &outage.loss {
+                Loss::Links(links) => {
+                    links.contains(&[one, other]) || links.contains(&[other, one])
+                }
+                Loss::Paused(_) | Loss::Killed(_) => false,
+            }
         })
     }
 
@@ -143,7 +149,8 @@ impl Outages {
     pub fn endanger(&self, members: &Membership) -> bool {
         let mut partitions = self.of(&self.active).filter(|outage| outage.store().is_none());
         self.take_majority_of(members)
-            || partitions.any(|outage| members.halves().flatten().any(|store| outage.affects(*store)))
+            || partitions
+                .any(|outage| members.halves().flatten().any(|store| outage.affects(*store)))
     }
 
     /// Returns true if a region has no majority now.
@@ -153,7 +160,9 @@ impl Outages {
 
     /// The stores that are down now, each with the time since when.
     pub fn stores_down(&self) -> BTreeMap<StoreId, u64> {
-        self.of(&self.active).filter_map(|outage| Some((outage.store()?, outage.begin_ns))).collect()
+        self.of(&self.active)
+            .filter_map(|outage| Some((outage.store()?, outage.begin_ns)))
+            .collect()
     }
 
     /// Takes the beginning of a step.
@@ -176,7 +185,8 @@ impl Outages {
                 self.end(at_ns, |outage| {
                     let mut ids = stores.iter().map(|store| store.id.or(store.older_id));
                     (restarts || outage.store().is_some())
-                        && (stores.is_empty() || ids.any(|id| id.is_none_or(|id| outage.affects(id))))
+                        && (stores.is_empty()
+                            || ids.any(|id| id.is_none_or(|id| outage.affects(id))))
                 });
             }
             _ => {}
@@ -230,10 +240,7 @@ impl Outages {
     }
 
     /// The outages with these indexes.
-    pub fn of<'a>(
-        &'a self,
-        indexes: &'a [usize],
-    ) -> impl Iterator<Item = &'a Outage> + Clone {
+    pub fn of<'a>(&'a self, indexes: &'a [usize]) -> impl Iterator<Item = &'a Outage> + Clone {
         indexes.iter().map(|index| &self.all[*index])
     }
 }

@@ -5,13 +5,16 @@
 
 use crate::JudgeError;
 use checker::{Collector, History, Model, Options};
+use histories::{
+    Attempt, Event, EventRef, Format, Key, MalformedReason, ReadError, ReadOptions, Shard, Source,
+    import::Conventions, jsonl::Position,
+};
 use run_directory::RunDirectory;
 use std::{
     collections::BTreeSet,
     path::Path,
     sync::{Arc, OnceLock},
 };
-use histories::{Attempt, Event, EventRef, Format, Key, MalformedReason, ReadError, ReadOptions, Shard, Source, import::Conventions, jsonl::Position};
 
 /// Settings for reading and checking a history.
 #[derive(Debug, Clone, Default)]

@@ -150,7 +150,8 @@ impl InferredMemberships {
                 continue;
             }
             let ids: BTreeSet<RegionId> = regions.iter().map(|region| region.id).collect();
-            let were_split_or_merged = last_ids.replace(ids.clone()).is_some_and(|last| last != ids);
+            let were_split_or_merged =
+                last_ids.replace(ids.clone()).is_some_and(|last| last != ids);
             for region in regions {
                 let view = if were_split_or_merged || !region.learners.is_empty() {
                     View::Changing

@@ -53,7 +53,8 @@ pub(crate) fn header(header: &mut Header) {
 fn goals_of_faults(header: &Header) -> Vec<Ask> {
     let named = header.nemesis.items();
     let goal = |name: &String| {
-        Ask::new(Topic::Fault, name, Evidence::Fault(name.clone())).required_if(named.contains(name))
+        Ask::new(Topic::Fault, name, Evidence::Fault(name.clone()))
+            .required_if(named.contains(name))
     };
     let planned = header.planned.stored().and_then(Value::as_object);
     planned.iter().flat_map(|counts| counts.keys()).take(GOALS_MAX).map(goal).collect()

@@ -46,8 +46,12 @@ fn the_description_of_the_target_gives_the_facts_of_the_cluster() {
 
 #[test]
 fn damage_becomes_a_failed_snapshot() {
-    let failed =
-        FailedSnapshot { store: 3, region: 8, error: "bad: sum".into(), ..FailedSnapshot::default() };
+    let failed = FailedSnapshot {
+        store: 3,
+        region: 8,
+        error: "bad: sum".into(),
+        ..FailedSnapshot::default()
+    };
     let record: AuditRecord = read(json!({ "damage": failed.to_string() }));
     assert_eq!(record, AuditRecord::FailedSnapshot(failed));
 }

@@ -53,4 +53,3 @@ pub fn is_part(part: &Membership, whole: &Membership) -> bool {
     let last = &whole.end.0;
     whole.start.0 <= part.start.0 && (last.is_empty() || !end.is_empty() && end <= last)
 }
-

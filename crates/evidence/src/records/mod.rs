@@ -1,4 +1,4 @@
-//! Every [`Record`](crate::Record), by topic. FORMATS.md specifies their stored form.
+//! Every [`Record`](crate::Record), by topic. This crate's README.md specifies their stored form.
 //!
 //! To add one, define a type that serde can write and read, and give it a name:
 //!

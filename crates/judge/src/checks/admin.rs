@@ -3,12 +3,15 @@
 //! A search also records its shrunk findings, which `interleavings` reports. This check adds any
 //! failure that none of them stands for, and any loss that PD does not rule out, as a warning.
 
-use findings::Finding;
-use std::collections::BTreeMap;
-use crate::checks::{check::{Check, Facts, Outcome, announced}, interleavings};
+use crate::checks::{
+    check::{Check, Facts, Outcome, announced},
+    interleavings,
+};
 use episodes::{FindingReport, Severity, admin::Trace};
-use evidence::{Header, Record, MalformedRecord};
+use evidence::{Header, MalformedRecord, Record};
+use findings::Finding;
 use histories::EventRef;
+use std::collections::BTreeMap;
 
 /// The name of the check.
 pub const NAME: &str = crate::verdict::Warning::ADMIN;
@@ -44,7 +47,9 @@ impl Check for AdminCheck {
         if !self.is_expected {
             return Ok(());
         }
-        let Some(trace) = evidence::read::<Trace>(event).map_err(|error| error.to_string())? else { return Ok(()) };
+        let Some(trace) = evidence::read::<Trace>(event).map_err(|error| error.to_string())? else {
+            return Ok(());
+        };
         let (compared, reports) =
             trace.reports().map_err(|why| MalformedRecord::new::<Trace>(event, why).to_string())?;
         // A change that ends its server cannot be read back.

@@ -4,11 +4,16 @@
 //! finding for every check that was obliged to have evidence and covered nothing, and passes all
 //! to the stage that applies excuses.
 
-use findings::{Coverage, Finding, Kind, Requested, Severity};
-use std::collections::BTreeMap;
-use histories::EventRef;
-use crate::{Verdict, excuses::{Claim, Operations, Premise, Stage}, measurements::traffic::Traffic, verdict::AuxiliaryKeys};
+use crate::{
+    Verdict,
+    excuses::{Claim, Operations, Premise, Stage},
+    measurements::traffic::Traffic,
+    verdict::AuxiliaryKeys,
+};
 use evidence::{Header, Promise};
+use findings::{Coverage, Finding, Kind, Requested, Severity};
+use histories::EventRef;
+use std::collections::BTreeMap;
 
 /// The checks that read from the stores after healing.
 const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];

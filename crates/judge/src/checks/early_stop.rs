@@ -1,8 +1,11 @@
 //! A run that `--fail-fast` stopped is never valid, even if its whole history has no failure.
 
-use findings::Finding;
-use crate::{OPERATIONS, Verdict, checks::check::{Check, Facts, Outcome, missing}};
+use crate::{
+    OPERATIONS, Verdict,
+    checks::check::{Check, Facts, Outcome, missing},
+};
 use evidence::{Header, records::ending::FailedFast};
+use findings::Finding;
 use histories::EventRef;
 
 /// The record of a run that stops at this failure. Wrong operations need none, since every longer

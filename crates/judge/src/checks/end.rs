@@ -1,9 +1,18 @@
 //! The end of a run. A history that was interrupted or cut off, or whose faults had to stop, can be
 //! invalid, but never valid.
 
+use crate::{
+    checks::check::{Check, Facts, Outcome, announced, missing},
+    measurements::ended_early,
+};
+use evidence::{
+    Header, Record,
+    records::{
+        ending::{FaultsStopped, RunEnded},
+        tester::TesterFailed,
+    },
+};
 use findings::{Finding, Kind};
-use crate::{checks::check::{Check, Facts, Outcome, announced, missing}, measurements::ended_early};
-use evidence::{Header, Record, records::{ending::{RunEnded, FaultsStopped}, tester::TesterFailed}};
 use histories::EventRef;
 
 /// The name of the check.

@@ -6,10 +6,10 @@ use crate::{
     excuses::{Claim, Premise, absence},
     measurements::crashes::ServerCrash,
 };
-use findings::{Finding, Kind, Subject};
-use liveness::Absence;
 use evidence::Header;
+use findings::{Finding, Kind, Subject};
 use histories::{EventRef, FaultStep};
+use liveness::Absence;
 
 pub(crate) const NAME: &str = "processes";
 

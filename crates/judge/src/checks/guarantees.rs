@@ -9,8 +9,8 @@ use crate::{
         transactions::TransactionsSeen,
     },
 };
-use findings::{Finding, Kind};
 use evidence::Promise;
+use findings::{Finding, Kind};
 
 /// The name of the check of a scenario's results.
 pub const SCENARIO_CHECK: &str = "scenario";
@@ -50,7 +50,9 @@ pub(crate) const TIMESTAMPS: OfFacts = OfFacts {
 
 pub(crate) const TRANSACTIONS: OfFacts = OfFacts {
     name: "transactions",
-    obliged: |header| header.transactions.is_present().then_some("a read of each key after its last write"),
+    obliged: |header| {
+        header.transactions.is_present().then_some("a read of each key after its last write")
+    },
     outcome: |facts| {
         let Some(seen) = facts.verdict.transactions.as_ref() else { return Outcome::default() };
         let claim = |it: Finding| {

@@ -4,12 +4,17 @@
 //! `episodes-run` at the end. Each trace is checked again here. Raw sequences have
 //! `sequence-failed` for their findings.
 
+use crate::{
+    checks::check::{Check, Facts, Outcome, announced, missing, vacuous},
+    excuses::{Claim, Premise},
+    measurements::traffic::Window,
+    verdict::Interleavings,
+};
 use episodes::{Finding, FindingReport, Severity, Totals, admin::AdminFinding, raw::RawFinding};
+use evidence::{Header, MalformedRecord, Promise, records::searches::SearchEnded};
 use findings::{Kind, Requested, Status, Subject, Topic};
-use std::collections::{BTreeMap, BTreeSet};
-use crate::{checks::check::{Check, Facts, Outcome, announced, missing, vacuous}, excuses::{Claim, Premise}, measurements::traffic::Window, verdict::Interleavings};
-use evidence::{Header, Promise, MalformedRecord, records::searches::SearchEnded};
 use histories::EventRef;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the check.
 pub(crate) const INTERLEAVINGS: &str = "interleavings";

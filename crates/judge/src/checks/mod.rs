@@ -29,8 +29,8 @@ pub(crate) mod tests;
 pub(crate) mod vacuity;
 
 use check::Check;
-use std::path::Path;
 use evidence::Header;
+use std::path::Path;
 
 /// Returns every check of a history. Among findings of equal rank, earlier checks come first.
 pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {

@@ -3,10 +3,13 @@
 //!
 //! This check demands that it happened. A wrong count is found by the check of the operations.
 
-use plan::workload::key_range::CountedRange;
-use evidence::{records::key_counts::KeyCounts, Header};
+use crate::{
+    checks::check::{Check, Facts, Outcome, vacuous},
+    measurements::key_count::CountFinder,
+};
+use evidence::{Header, records::key_counts::KeyCounts};
 use histories::{EventRef, FaultStep, WhatRef, cluster_sample::ProcessWord};
-use crate::{checks::check::{Check, Facts, Outcome, vacuous}, measurements::key_count::CountFinder};
+use plan::workload::key_range::CountedRange;
 
 /// The name of the check.
 pub const NAME: &str = "paused-count";

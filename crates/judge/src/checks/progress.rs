@@ -6,10 +6,10 @@ use crate::{
     checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous},
     excuses::{Claim, Premise},
 };
-use findings::{Kind, Subject, excuse::Ground};
-use liveness::{Absence, Checker, Context, Examined, Exceeded};
-use histories::EventRef;
 use evidence::{Header, Promise};
+use findings::{Kind, Subject, excuse::Ground};
+use histories::EventRef;
+use liveness::{Absence, Checker, Context, Examined, Exceeded};
 
 /// The name of the check.
 pub const LIVENESS: &str = "liveness";

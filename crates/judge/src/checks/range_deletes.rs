@@ -1,10 +1,10 @@
 //! A transactional range delete removes every version and lock inside its range, and nothing outside.
 
-use findings::Finding;
-use transactions::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 use crate::checks::check::{Check, Facts, Found as FoundSoFar, Outcome, announced, violation};
 use evidence::{Header, Record};
+use findings::Finding;
 use histories::EventRef;
+use transactions::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 
 /// The name of the check.
 pub const NAME: &str = DeletedRange::NAME;
@@ -52,7 +52,9 @@ impl Check for RangeDeleteCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let Some(deleted) = evidence::read::<DeletedRange>(event).map_err(|error| error.to_string())? {
+        if let Some(deleted) =
+            evidence::read::<DeletedRange>(event).map_err(|error| error.to_string())?
+        {
             self.ranges += 1;
             self.locks += deleted.keys.iter().filter(|it| it.was_locked).count() as u64;
             let flaw = flaw(&deleted).filter(|_| self.findings.len() < FINDINGS_MAX);

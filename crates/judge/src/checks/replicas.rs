@@ -3,10 +3,16 @@
 //! Replicas that differ make a run invalid, and a replica or range that was not compared makes it
 //! unknown at best.
 
-use findings::{Finding, Kind};
-use crate::{checks::check::{Check, Facts, Outcome, announced, missing}, excuses::{Claim, Premise}};
-use histories::{EventRef, FaultStep, fault::{ReplicaComparison, field}};
+use crate::{
+    checks::check::{Check, Facts, Outcome, announced, missing},
+    excuses::{Claim, Premise},
+};
 use evidence::{Header, Promise};
+use findings::{Finding, Kind};
+use histories::{
+    EventRef, FaultStep,
+    fault::{ReplicaComparison, field},
+};
 
 pub(crate) const CHECK: ReplicaCheck = ReplicaCheck { is_damaged: false };
 

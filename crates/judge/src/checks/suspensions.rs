@@ -4,9 +4,12 @@
 //! liveness checks leave them out of their measurements. This check keeps a run that slept through
 //! its test from being valid.
 
-use std::collections::BTreeSet;
+use crate::{
+    checks::check::{Check, Facts, Outcome, vacuous},
+    measurements::traffic::Window,
+};
 use evidence::Header;
-use crate::{checks::check::{Check, Facts, Outcome, vacuous}, measurements::traffic::Window};
+use std::collections::BTreeSet;
 
 /// It follows the check of episodes.
 pub(crate) struct SuspensionCheck;

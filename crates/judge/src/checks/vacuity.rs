@@ -3,8 +3,15 @@
 //! Each demands only what the history's header announces. If the successes are few because the
 //! attempts failed, `client` finds that, and these findings are dismissed.
 
+use crate::{
+    checks::{
+        check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous},
+        interleavings::lacks_operations,
+    },
+    excuses::{Claim, Premise},
+    measurements::traffic::OutcomeCounts,
+};
 use histories::fault::ModeEffect;
-use crate::{checks::{check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous}, interleavings::lacks_operations}, excuses::{Claim, Premise}, measurements::traffic::OutcomeCounts};
 
 /// A run with fewer successes per client than this tested nothing.
 const OK_PER_CLIENT_MIN: u64 = 10;
@@ -93,8 +100,7 @@ fn modes(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
     let seen = &verdict.modes;
     let unused = seen.iter().filter(|mode| mode.times == 0);
     // A replica rightly refuses every stale read that is newer than its safe-ts.
-    let staleness =
-        header.read_staleness_ms();
+    let staleness = header.read_staleness_ms();
     let unused = unused.map(|ModeEffect { name, tries, .. }| match tries {
         Some(tries @ FRUITLESS_ATTEMPTS..) if staleness.is_none_or(|ms| ms == 0) => {
             never_worked(name, format!("{name} never took effect in {tries} attempts"))

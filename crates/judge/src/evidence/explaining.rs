@@ -5,16 +5,16 @@
 
 use crate::{JudgeError, OPERATIONS, Verdict, input::Input};
 use checker::{Collector, History, HistoryVerdict, KeyVerdict, Options, Validity, trace::KeyTrace};
+use evidence::{Header, header::Ask};
 use explain::{
     Case, Explanation, TransactionLog,
     timeline::{Recording, Timeline},
 };
 use findings::{Finding, Kind, Severity};
+use histories::{Attempt, EventRef, Key, OperationRef, Process, WhatRef};
+use plan::{config::ClientName, options::Evidence};
 use run_directory::RunDirectory;
 use std::{borrow::Cow, collections::BTreeSet, path::Path};
-use histories::{Attempt, EventRef, Key, OperationRef, Process, WhatRef};
-use evidence::{Header, header::Ask};
-use plan::{options::Evidence, config::ClientName};
 use transactions::TransactionOption;
 
 /// A timeline has all operations of a history of up to this many.

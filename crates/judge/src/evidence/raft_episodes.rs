@@ -2,9 +2,12 @@
 //!
 //! Clients' anomalies are found only after the run, so the history records when each episode began.
 
-use checker::FindingRole;
 use crate::Verdict;
-use evidence::records::{observers::{ObserverFinding, ObserverFindingKind}, raft_episode::{RaftEpisode, described}};
+use checker::FindingRole;
+use evidence::records::{
+    observers::{ObserverFinding, ObserverFindingKind},
+    raft_episode::{RaftEpisode, described},
+};
 use histories::{EventRef, jsonl::Text};
 
 /// Collects the episodes, each with the time of its beginning.

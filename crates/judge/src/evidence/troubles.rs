@@ -1,6 +1,8 @@
 //! Gives each finding outside the operations what its check knows about it, for [`explain`].
 
+use crate::{Verdict, measurements::crashes::ServerCrash};
 use episodes::Party;
+use evidence::named::Named;
 use explain::{
     Awaited, Component, Detail, DetailKind, Evidence, Exit, Stall, Trouble, timeline::Timeline,
 };
@@ -9,8 +11,6 @@ use liveness::{Check, Violation};
 use run_directory::RunDirectory;
 use std::collections::BTreeSet;
 use text::words::{counted, listed, shortened};
-use crate::{Verdict, measurements::crashes::ServerCrash};
-use evidence::named::Named;
 
 const NS_PER_MS: u64 = 1_000_000;
 /// The number of stalls for which the logs are read again.

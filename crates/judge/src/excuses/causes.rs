@@ -4,16 +4,24 @@
 //! is valid once the bug's mechanism is allowed for.
 
 use super::Stage;
+use crate::{
+    OPERATIONS, Verdict,
+    excuses::known::{
+        circumstances, destroyed_peer, lagging_leader, may_merge_gets, merged_gets, restores,
+        stock_scans,
+    },
+};
 use checker::{AnomalyKind, Options, Validity};
+use evidence::{
+    Header, Promise, Record, known_bugs::DESTROY_RACE, records::observers::ReadPathsReport,
+};
 use findings::{
     Finding, Kind,
     known::{self, Need, REGISTRY},
     signature,
 };
-use std::cell::LazyCell;
 use histories::Event;
-use crate::{OPERATIONS, Verdict, excuses::known::{circumstances, destroyed_peer, lagging_leader, may_merge_gets, merged_gets, restores, stock_scans}};
-use evidence::{known_bugs::DESTROY_RACE, Header, Promise, Record, records::observers::ReadPathsReport};
+use std::cell::LazyCell;
 
 /// This bug's wrong data is a safe-ts, which no transaction of a history returns.
 const WITHOUT_WRONG_READS: &str = "foreign-rollback";

@@ -16,13 +16,13 @@ mod tests;
 pub(crate) use causes::Operations;
 pub(crate) use premises::{Claim, Premise, absence};
 
+use crate::{Verdict, measurements::traffic::awake::Suspensions, verdict::LockWaits};
+use evidence::Header;
 use findings::{
     Finding, Kind, Severity,
     excuse::{Excuse, Ground},
     progress::FAILING_REQUESTS,
 };
-use crate::{Verdict, measurements::traffic::awake::Suspensions, verdict::LockWaits};
-use evidence::Header;
 use histories::fault::field::EarlyEnd;
 
 /// The evidence for the excuses of one run.

@@ -3,9 +3,9 @@
 //! In: the tolerated drift in the header, and the skews that began. Out: [`ExcessiveDrift`]. It
 //! explains stale reads, but does not change the verdict.
 
-use serde::{Deserialize, Serialize};
 use evidence::Header;
 use histories::{EventRef, WhatRef, fault::field};
+use serde::{Deserialize, Serialize};
 
 /// A drift under which a correct cluster can serve stale reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -53,8 +53,7 @@ mod tests {
         for (tolerated_ppm, drift_ppm, expected) in
             [(Some(50), -51, Some(51)), (Some(50), 50, None), (None, 900_000, None)]
         {
-            let header =
-                json!({"format": "jepsen-tikv history", "version": 2, "tolerated-drift-ppm": tolerated_ppm});
+            let header = json!({"format": "jepsen-tikv history", "version": 2, "tolerated-drift-ppm": tolerated_ppm});
             let skew = json!({"index": 0, "time": 1, "process": "nemesis", "type": "invoke",
                               "f": "start-clock-skew", "value": {"drift_ppm": drift_ppm}});
             let file = tempfile::NamedTempFile::new().expect("a file");

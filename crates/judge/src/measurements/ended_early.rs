@@ -10,7 +10,8 @@ pub(crate) const CHECK: &str = "end";
 /// The finding of a run that was interrupted.
 pub(crate) fn finding(early: EndedEarly) -> Option<Finding> {
     let of = early.of_ms.map_or_default(|ms| format!(" of {:.0}", ms as f64 / 1e3));
-    let sentence = format!("the run was interrupted after {:.0}{of} s", early.after_ms as f64 / 1e3);
+    let sentence =
+        format!("the run was interrupted after {:.0}{of} s", early.after_ms as f64 / 1e3);
     let mut finding = Finding::new(Kind::Interrupted, "interrupted", sentence);
     finding.check = CHECK.into();
     (early.why == EarlyEnd::Interrupted).then_some(finding)

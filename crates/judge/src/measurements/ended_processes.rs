@@ -5,12 +5,12 @@
 //! [`EndedByItself`] each. A cluster that lost a process may not have kept its promises, so each
 //! makes the verdict unknown at best. Its `diagnosis` may make it a finding ([`crate::measurements::crashes`]).
 
+use evidence::quoted;
 use histories::{
     EventRef, FaultStep,
     fault::{ExitDiagnosis, ExitKind, field},
 };
 use serde::{Deserialize, Serialize};
-use evidence::quoted;
 
 /// The number of ends kept; a process that ends after every start may end thousands of times.
 const LISTED_MAX: usize = 100;

@@ -5,11 +5,11 @@
 //! be the machine's fault, so a kind counts only if more of its calls were late at peace than
 //! succeeded in the whole run. Only clients that are tested themselves are judged by this.
 
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use evidence::Header;
 use histories::{EventRef, Operation, OperationRef, OutcomeRef, Process, WhatRef, jsonl::Text};
 use plan::config::ClientName;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 use crate::measurements::{
     fault_effect::FaultJudged,

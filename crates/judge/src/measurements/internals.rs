@@ -1,10 +1,10 @@
 //! What a look inside real TiKV showed: the comparison of its replicas, and its internal work.
 
+use evidence::quoted;
 use histories::{
     EventRef, FaultStep,
     fault::{ReplicaComparison, ServerActivity, field},
 };
-use evidence::quoted;
 
 /// The number of names kept of a list: more than a run writes.
 const NAMES_MAX: usize = 64;

@@ -4,9 +4,9 @@
 //! of scans over one range, page after page. Each scan is an operation of the history, so the
 //! checker judges all its keys and values. This file only finds the counts.
 
+use evidence::records::key_counts::KeyCounts;
 use histories::{Answer, AnswerRef, EventRef, Key, Operation, OperationRef, OutcomeRef, WhatRef};
 use plan::workload::key_range::{CountedRange, next_start};
-use evidence::records::key_counts::KeyCounts;
 
 /// Finds the counts in a history.
 #[derive(Debug)]

@@ -2,8 +2,8 @@
 //!
 //! In: `mode-effect` events. Out: one count per mode, for `vacuity::MODES`.
 
-use histories::{EventRef, FaultStep, fault::ModeEffect};
 use evidence::quoted;
+use histories::{EventRef, FaultStep, fault::ModeEffect};
 
 /// The number of modes kept: more than a run can request.
 const MODES_MAX: usize = 20;

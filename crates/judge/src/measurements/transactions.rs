@@ -12,6 +12,11 @@
 //! A write that was never read again may be lost unseen. So a run reads everything again at its
 //! end, and keys that are missing there make its verdict unknown.
 
+use evidence::Header;
+use histories::{
+    Answer, AnswerRef, Committed, EventRef, Key, Mode, Operation, OperationRef, OutcomeRef,
+    Process, Scan, Seen, Step, Transaction, Value, WhatRef,
+};
 use plan::{
     config::WorkloadName,
     workload::numbered::{BALANCE, number_of},
@@ -19,8 +24,6 @@ use plan::{
 use rustc_hash::FxBuildHasher;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
-use evidence::Header;
-use histories::{Answer, AnswerRef, Committed, EventRef, Key, Mode, Operation, OperationRef, OutcomeRef, Process, Scan, Seen, Step, Transaction, Value, WhatRef};
 
 /// The transactions of a run, and the promise of its workload.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -315,7 +318,8 @@ mod tests {
     fn seen(workload: &str, keys: u64, done: Vec<(Operation, Outcome)>) -> TransactionsSeen {
         let fields = serde_json::json!({ "transactions": {}, "workload": workload, "keys": keys });
         let serde_json::Value::Object(fields) = fields else { panic!("an object") };
-        let mut finder = PromiseFinder::of(&Header::read(&histories::Header { fields })).expect("a run with transactions");
+        let mut finder = PromiseFinder::of(&Header::read(&histories::Header { fields }))
+            .expect("a run with transactions");
         for (client, (operation, outcome)) in (0..).zip(done) {
             for (after_ns, what) in
                 [(1, What::Invoke(operation.clone())), (2, What::Complete(operation, outcome))]

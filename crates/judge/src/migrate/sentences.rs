@@ -1,13 +1,20 @@
 //! Restores the findings of a verdict that lists none, from its measurements and its `reasons`.
 
+use crate::{
+    Verdict,
+    checks::{
+        change_feed::UNREADABLE_FEED,
+        check::{missing, vacuous},
+        exits, guarantees, interleavings, operations, progress, replicas,
+    },
+};
 use checker::Validity;
+use evidence::records::observers::{CHANGE_FEED, RAFT_FAULTS, READ_PATHS};
 use findings::{
     Finding, Kind, Severity,
     known::{REGISTRY, mark, named},
 };
 use std::collections::BTreeSet;
-use crate::{Verdict, checks::{change_feed::UNREADABLE_FEED, check::{missing, vacuous}, exits, guarantees, interleavings, operations, progress, replicas}};
-use evidence::records::observers::{CHANGE_FEED, RAFT_FAULTS, READ_PATHS};
 
 /// The checks whose violations have a reason of the form `CHECK: name: sentence`.
 const LABELLED_CHECKS: [&str; 9] = [

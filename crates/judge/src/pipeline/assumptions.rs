@@ -2,12 +2,15 @@
 
 use crate::{Verdict, evidence::counterexamples, input::left_out};
 use checker::{Counterexample, HistoryVerdict, Validity};
+use evidence::Header;
+use histories::{
+    Answer, Outcome, Process, What,
+    import::{Assumed, number_in_file},
+};
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},
 };
-use evidence::Header;
-use histories::{Answer, Outcome, Process, What, import::{Assumed, number_in_file}};
 
 /// The most clients whose names are listed.
 const NAMES_MAX: usize = 12;

@@ -35,9 +35,12 @@ use crate::{
     verdict::Places,
 };
 use checker::{HistoryVerdict, Model, Validity};
-use std::{collections::BTreeSet, path::Path};
 use evidence::Header;
-use histories::{Attempt, EventRef, Process, WhatRef, import::{FilePositions, NilReads}};
+use histories::{
+    Attempt, EventRef, Process, WhatRef,
+    import::{FilePositions, NilReads},
+};
+use std::{collections::BTreeSet, path::Path};
 
 /// Checks the history in a file, on rayon's current pool.
 pub fn check_history(path: &Path, judging: &Judging) -> Result<Verdict, JudgeError> {

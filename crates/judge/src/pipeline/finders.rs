@@ -2,7 +2,17 @@
 //!
 //! In: events. Out: a [`Verdict`] without findings, for the checks to decide on.
 
-use crate::{Verdict, coverage::{CoverageFinder, RunCoverage}, measurements::{crashes, ended_early::EarlyFinder, ended_processes::EndedFinder, endless_calls::EndlessFinder, experiment::ExperimentFinder, fault_effect::judged, faults_seen::FaultFinder, internals::InternalsFinder, key_count::CountFinder, modes, not_whole::NotWholeFinder, recovery::RecoveryFinder, timestamps::TimestampFinder, traffic::Traffic, transactions::PromiseFinder}};
+use crate::{
+    Verdict,
+    coverage::{CoverageFinder, RunCoverage},
+    measurements::{
+        crashes, ended_early::EarlyFinder, ended_processes::EndedFinder,
+        endless_calls::EndlessFinder, experiment::ExperimentFinder, fault_effect::judged,
+        faults_seen::FaultFinder, internals::InternalsFinder, key_count::CountFinder, modes,
+        not_whole::NotWholeFinder, recovery::RecoveryFinder, timestamps::TimestampFinder,
+        traffic::Traffic, transactions::PromiseFinder,
+    },
+};
 
 use evidence::Header;
 use histories::{EventRef, FaultStep, Format, Process, fault::field, import::Assumed};

@@ -5,20 +5,36 @@
 //! in the nemesis's events still stand. A user's file is never read in this way.
 
 use super::{check_history, finders::Finders};
+use crate::{
+    Detail, JudgeError, Judging, Verdict,
+    checks::{
+        self,
+        check::{self, Check},
+        end::{self, INTERNAL_ERROR},
+        exits,
+        interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
+        progress::LIVENESS,
+    },
+    coverage::CoverageFinder,
+    excuses::Operations,
+};
 use checker::Options;
+use evidence::{
+    Header,
+    records::observers::{RAFT_FAULTS, READ_PATHS},
+};
 use findings::{Kind, Severity};
+use histories::{Event, Process, jsonl};
 use run_directory::RunDirectory;
 use serde_json::Value;
 use std::{io::BufRead, path::Path};
-use evidence::{records::observers::{RAFT_FAULTS, READ_PATHS}, Header};
-use crate::{Detail, JudgeError, Judging, Verdict, checks::{self, check::{self, Check}, end::{self, INTERNAL_ERROR}, exits, interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES}, progress::LIVENESS}, coverage::CoverageFinder, excuses::Operations};
-use histories::{Event, Process, jsonl};
 
 /// The checks for which one event proves a failure.
 const OF_ONE_EVENT: [&str; 5] =
     [exits::NAME, INTERLEAVINGS, RAW_SEQUENCES, ADMIN_SEARCH, crate::checks::admin::NAME];
 /// The checks whose failures another event of the nemesis could excuse.
-const OF_ALL_EVENTS: [&str; 4] = [LIVENESS, evidence::records::audit::NAME, RAFT_FAULTS, READ_PATHS];
+const OF_ALL_EVENTS: [&str; 4] =
+    [LIVENESS, evidence::records::audit::NAME, RAFT_FAULTS, READ_PATHS];
 
 /// Checks the history that this program has just recorded, and adds the servers' logs. If it is
 /// malformed, the verdict has an [internal error](Verdict::internal_error), and the failures that
@@ -98,11 +114,11 @@ fn nemesis_event(header: &[u8], line: &[u8]) -> Result<Option<Event>, Box<dyn st
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
     use crate::{
         KeysListed, RunVerdict,
         checks::tests::samples::{self, Run, exit, nemesis, put},
     };
+    use serde_json::json;
 
     /// Returns the verdict as a search reads it, and whether `check` accepts the history.
     fn recorded(run: &Run) -> (Verdict, bool) {

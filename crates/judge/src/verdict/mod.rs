@@ -16,7 +16,34 @@ pub use keys::{KeysJudged, KeysListed};
 pub use reports::{Audit, Interleavings, LockWaits, PartsJudged};
 pub use warnings::Warning;
 
+use crate::{
+    coverage::RunCoverage,
+    measurements::{
+        clock_drift::ExcessiveDrift,
+        crashes::ServerCrash,
+        ended_processes::EndedByItself,
+        endless_calls::EndlessCalls,
+        experiment::ExperimentResult,
+        fault_effect::FaultJudged,
+        foreign_faults::NemesisOperation,
+        leaders_under_faults::LeadersUnderFaults,
+        recovery::Recovery,
+        region_service::RegionService,
+        timestamps::TimestampsJudged,
+        traffic::{OutcomeCounts, Served},
+        transaction_evidence::Evidence,
+        transactions::TransactionsSeen,
+    },
+};
 use checker::{HistoryVerdict, Validity};
+use evidence::{
+    header::TestedVersion,
+    records::{
+        ending::{EndedEarly, Unhealthy},
+        key_counts::KeyCounts,
+        observers::ObserverReport,
+    },
+};
 use findings::{Coverage, Failure, Finding, Kind, Requested, RunVerdict, Severity};
 use histories::{
     Shard,
@@ -27,8 +54,6 @@ use histories::{
 use serde::{Deserialize, Serialize};
 use servers::Servers;
 use std::collections::{BTreeMap, BTreeSet};
-use crate::{coverage::RunCoverage, measurements::{clock_drift::ExcessiveDrift, crashes::ServerCrash, ended_processes::EndedByItself, endless_calls::EndlessCalls, experiment::ExperimentResult, fault_effect::FaultJudged, foreign_faults::NemesisOperation, leaders_under_faults::LeadersUnderFaults, recovery::Recovery, region_service::RegionService, timestamps::TimestampsJudged, traffic::{OutcomeCounts, Served}, transaction_evidence::Evidence, transactions::TransactionsSeen}};
-use evidence::{records::{ending::{EndedEarly, Unhealthy}, key_counts::KeyCounts, observers::ObserverReport}, header::TestedVersion};
 
 /// The name of the check of the clients' operations.
 pub const OPERATIONS: &str = "operations";

@@ -1,10 +1,10 @@
 //! The fields of a verdict that one check or a merge fills in. Failures are among the findings instead.
 
 use episodes::{FindingReport, Totals};
+use evidence::records::audit::{FailedSnapshot, Part};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use transactions::evidence::Hang;
-use evidence::records::audit::{FailedSnapshot, Part};
 
 /// What the audit saw after healing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

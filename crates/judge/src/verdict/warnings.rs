@@ -3,12 +3,12 @@
 //! They follow from the verdict's other fields, so the verdicts of earlier releases have them too.
 
 use super::{LockWaits, Verdict};
+use crate::measurements::traffic::awake::Suspensions;
+use evidence::records::audit;
 use findings::{Finding, Severity};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 use text::words::{counted, seconds};
-use crate::measurements::traffic::awake::Suspensions;
-use evidence::records::audit;
 
 /// One kind of doubt, with its cases and what to do about it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,9 +5,12 @@
 //! before it is used. It judges nothing.
 
 use super::{errors::Errors, thinned::Thinned};
-use std::collections::HashMap;
 use evidence::Header;
-use histories::{Attempt, EventRef, FaultEvent, FaultStep, OutcomeRef, Process, ReadError, Source, WhatRef, cluster_sample::ProcessWord, fault::field};
+use histories::{
+    Attempt, EventRef, FaultEvent, FaultStep, OutcomeRef, Process, ReadError, Source, WhatRef,
+    cluster_sample::ProcessWord, fault::field,
+};
+use std::collections::HashMap;
 
 /// The outcome of an operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

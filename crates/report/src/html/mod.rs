@@ -25,14 +25,14 @@ use crate::{
     pages::{Page, visible_data},
 };
 pub use body::without_links_to_files;
+use evidence::records::ending::EndedEarly;
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};
+use judge::{JudgeError, Verdict, evidence::chances::Chances};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
-use evidence::records::ending::EndedEarly;
-use judge::{JudgeError, Verdict, evidence::chances::Chances};
 
 pub use crate::terminal::failures::example;
 pub use explorer::{Focus, key_name};

@@ -14,14 +14,18 @@ use super::{
     progress, requests, tested, transactions, warnings,
 };
 use checker::{DecidedBy, Validity};
+use evidence::records::ending::Unhealthy;
 use findings::{Finding, Kind, Severity};
 use histories::fault::ModeEffect;
+use judge::{
+    RunVerdict, Verdict,
+    measurements::{ended_processes::EndedByItself, experiment::Weight},
+    verdict::Warning,
+};
 use text::{
     shell::shell_word,
     words::{count, listed, shortened},
 };
-use evidence::records::ending::Unhealthy;
-use judge::{RunVerdict, Verdict, measurements::{ended_processes::EndedByItself, experiment::Weight}, verdict::Warning};
 
 /// The columns of a drawing on a page.
 const DRAWING_ON_PAGE: usize = 90;

@@ -3,11 +3,14 @@
 
 use crate::terminal::frame::{EndingRow, JOINT};
 use checker::Validity;
+use evidence::records::observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS};
 use findings::Kind;
+use judge::{
+    Verdict,
+    checks::{change_feed::UNREADABLE_FEED, progress::LIVENESS},
+};
 use std::collections::BTreeMap;
 use text::words::count;
-use evidence::records::observers::{CHANGE_FEED, ObserverFindingKind, RAFT_FAULTS, READ_PATHS};
-use judge::{Verdict, checks::{change_feed::UNREADABLE_FEED, progress::LIVENESS}};
 
 /// The number of findings that are listed; `verdict.json` has all.
 const LISTED_MAX: usize = 5;

@@ -7,13 +7,16 @@ use crate::{
     workers::{RecoveryProbe, Trials, reading_again::read_again},
 };
 use client::{DirectTransactions, ProgramExit, RawKv, Supervisor};
+use evidence::{
+    Record,
+    records::client::{ClientExit, ClientReport, Recovery},
+};
 use findings::progress::{Attempts, Progress};
 use histories::Key;
 use liveness::FailureStreak;
 use plan::config::{ClientName, value_name};
 use std::{collections::BTreeSet, os::unix::process::ExitStatusExt, sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
-use evidence::{records::client::{ClientExit, ClientReport, Recovery}, Record};
 
 /// The time that a client gets to recover. Only a client that fails makes the run wait for it.
 const PATIENCE_MIN: Duration = Duration::from_mins(1);

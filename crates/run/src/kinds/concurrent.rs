@@ -24,15 +24,15 @@ use crate::{
     },
     stage::{session::Session, watcher::Ending},
 };
+use evidence::records::ending::{EndedEarly, FaultsStopped};
 use futures::{FutureExt, future::join_all};
+use histories::fault::{ModeEffect, field::EarlyEnd};
 use nemesis::awake::Instant;
 use std::{
     sync::{Arc, atomic::Ordering},
     time::Duration,
 };
 use tokio::sync::{oneshot, watch};
-use histories::fault::{ModeEffect, field::EarlyEnd};
-use evidence::records::ending::{EndedEarly, FaultsStopped};
 
 impl<A: Activity> Driver for A {
     fn drive<'a>(&'a self, session: &'a Session<'a>, fail_fast: Option<FailFast>) -> Driving<'a> {

@@ -8,12 +8,12 @@ use crate::{
     observers::{liveness::Monitor, mvcc_dump},
     stage::{COUNT_WITHIN, session::Session},
 };
+use evidence::records::ending::Unhealthy;
 use histories::jsonl::Text;
 use nemesis::awake::Instant;
 use std::time::Duration;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
-use evidence::records::ending::Unhealthy;
 
 /// The time for counting once a process of the cluster has ended by itself and stays down.
 const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
@@ -113,7 +113,6 @@ impl Session<'_> {
 
     /// Records that the cluster is not whole, and which of its processes hang.
     async fn note_not_whole(&self, missing: String) {
-        self.recording
-            .note(&Unhealthy { missing, paused: self.stage.cluster.paused().await });
+        self.recording.note(&Unhealthy { missing, paused: self.stage.cluster.paused().await });
     }
 }

@@ -15,6 +15,12 @@ use episodes::{
     admin::{AdminFinding, NotGiven, Order, OrderedStores, Trace},
     raw::RawFinding,
 };
+use evidence::{
+    Record,
+    records::{ending::EndedEarly, searches::SearchEnded, tester::TesterFailed},
+};
+use histories::{What, fault::field::EarlyEnd};
+use judge::pipeline::prefix::Prefix;
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::{
@@ -28,9 +34,6 @@ use std::{
 use targets::under_test::UnderTest;
 use text::progress::Progress;
 use tokio::{runtime::Handle, time::Instant};
-use histories::{What, fault::field::EarlyEnd};
-use evidence::{records::{ending::EndedEarly, tester::TesterFailed, searches::SearchEnded}, Record};
-use judge::pipeline::prefix::Prefix;
 
 /// Records and announces findings.
 struct Findings {

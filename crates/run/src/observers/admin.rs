@@ -1,6 +1,6 @@
 //! An operator who makes harmless changes during a round, and undoes them before the audit.
 
-use super::{Client, Observer, Step};
+use super::observer::{Client, Observer, Step};
 use crate::{stage::session::Session, testbeds::Ports};
 use episodes::admin::Round;
 use futures::{FutureExt, future::BoxFuture};

@@ -8,7 +8,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
-use super::{Observer, Step};
+use super::observer::{Observer, Step};
 use crate::{
     RunError,
     stage::{Stage, session::Session, transactional_options},

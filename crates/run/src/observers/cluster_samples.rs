@@ -5,7 +5,7 @@
 //! file, and the judge takes states of regions from it. No verdict rests on it, so a failed sample
 //! or a full disk does not end the run.
 
-use super::Observer;
+use super::observer::Observer;
 use crate::{recording::clock::Clock, stage::session::Session};
 use cluster::simulation::{SimulatedProcessState, Simulation, store_address};
 use explain::timeline::{RegionBounds, SIMULATED_EPOCH_MS, SampleLines};

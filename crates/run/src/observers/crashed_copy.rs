@@ -4,7 +4,7 @@
 //! restarts. Its copy then lags, and only the history can tell which of its differences are wrong.
 //! Transactional keys cannot be read without a leader.
 
-use super::{inspection::scans, replica_comparison::VALUE_BYTES_MAX};
+use super::{replica_comparison::VALUE_BYTES_MAX, replica_scans::scans};
 use crate::stage::Stage;
 use histories::{
     Key,

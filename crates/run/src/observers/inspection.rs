@@ -2,23 +2,23 @@
 //!
 //! In: a stage. Out: the observations `server-activity` and `replica-comparison` in the history.
 
-use super::{Observer, Step};
+use super::{
+    observer::{Observer, Step},
+    replica_scans::scans,
+};
 use crate::{
     observers::{crashed_copy::CrashedCopy, replica_comparison},
     preflight::known_crashes,
-    stage::{Stage, header::compares_replicas, session::Session},
+    stage::{Stage, session::Session},
 };
-use client::{
-    DirectClient,
-    direct::{ReplicaPages, ReplicaScan},
-};
+use client::{DirectClient, direct::ReplicaPages};
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use histories::{
     FaultEvent, FaultStep, Key,
     fault::{ModeEffect, NotCompared, ReplicaComparison, ServerActivity, field},
 };
 use nemesis::TargetError;
-use plan::config::TargetConfig;
+use plan::{Plan, config::TargetConfig};
 use std::{collections::BTreeSet, ops::Range, time::Duration};
 use targets::{observe::ActivityCounter, under_test::UnderTest};
 use workload::Workload;
@@ -32,9 +32,6 @@ const PATIENCE_AFTER_LOSS: Duration = Duration::from_secs(2);
 const FAILED_ROUND_RETRIES_WITHIN: Duration = Duration::from_secs(12);
 /// The number of times that a store with a wrong hash is restarted for the comparison.
 const RESTARTS_MAX: usize = 5;
-/// The intended size of a page, and its largest number of keys.
-const PAGE_BYTES: usize = 4 << 20;
-const PAGE_KEYS_MAX: usize = 1024;
 
 /// The inspection of one run.
 pub struct Inspection<'a> {
@@ -214,13 +211,11 @@ pub(crate) fn pages<'a>(
     move |start| client.scan_replicas(scan(start)).map_err(|error| error.message).boxed()
 }
 
-/// Returns the function that gives the request for the page that begins at a key.
-pub(crate) fn scans(
-    stage: &Stage<'_, UnderTest>,
-    end: Key,
-) -> impl Fn(Key) -> ReplicaScan + Sync + use<> {
-    let workload = &stage.plan.config.workload;
-    let is_transactional = workload.name.is_transactional();
-    let limit = (PAGE_BYTES / workload.value_bytes.max(1)).clamp(1, PAGE_KEYS_MAX) as u32;
-    move |start| ReplicaScan { is_transactional, start, end: end.clone(), limit }
+/// Returns true if a run of this plan ends with a comparison of its replicas.
+pub(super) fn compares_replicas(plan: &Plan) -> bool {
+    let shape = &plan.config.cluster;
+    plan.config.target.capabilities().real_tikv
+        && plan.traits().runs_workload()
+        && shape.stores.min(shape.replicas) > 1
+        && !plan.execution.is_brief
 }

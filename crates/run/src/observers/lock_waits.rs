@@ -3,7 +3,7 @@
 //! A lock manager has hung if it does not list its waiters while the store keeps responding on the
 //! same connection. No fault has that effect, and such a store never recovers, so the run then ends.
 
-use super::{Observer, Step};
+use super::observer::{Observer, Step};
 use crate::stage::{session::Session, transaction_features};
 use client::{DirectClient, direct::WaitLog};
 use futures::{
@@ -142,9 +142,7 @@ impl<'a> Observer<'a> for LockWaits<'a> {
 
     fn finish(self: Box<Self>) -> Step<'a> {
         let unwatched = self.stores.lock().is_empty().then(|| "PD never listed the stores".into());
-        self.session
-            .recording
-            .note(&LockRecord { unwatched, ..self.log.take_last() });
+        self.session.recording.note(&LockRecord { unwatched, ..self.log.take_last() });
         ok(()).boxed()
     }
 }

@@ -3,7 +3,8 @@
 //! Most watch while the clients work. `replica_comparison`, `mvcc_dump` and `audit` examine the
 //! cluster after the faults. A simulation shares `liveness` and `memberships`.
 //!
-//! Each implements the steps of [`Observer`] that it needs, and has a place in [`Observers::begin`].
+//! To add one, implement the steps of [`Observer`] that it needs, and list it twice in this file: in
+//! [`promises`] with the runs that need its evidence, and in [`Observers::begin`].
 
 mod admin;
 pub(crate) mod audit;
@@ -15,68 +16,60 @@ pub(crate) mod liveness;
 mod lock_waits;
 pub(crate) mod memberships;
 pub(crate) mod mvcc_dump;
+mod observer;
 mod path_readers;
 mod range_deletes;
 pub(crate) mod replica_comparison;
+pub(crate) mod replica_scans;
 pub(crate) mod timestamps;
 
 use crate::{
     RunError,
     recording::audience::{Listeners, Running},
-    stage::session::Session,
+    stage::{session::Session, transaction_features},
 };
-use futures::{
-    FutureExt,
-    future::{BoxFuture, join_all, ok, pending, ready},
+use client::pd_http::ServerBuild;
+use episodes::admin::Trace;
+use evidence::{
+    Promise, Record,
+    records::{audit::AuditRecord, observers::ReadPathsReport},
 };
+use futures::{FutureExt, future::join_all};
 use liveness::Monitor;
 use memberships::Memberships;
-use std::{convert::Infallible, sync::Arc, time::Duration};
+use observer::{Client, Observer, Step};
+use plan::Plan;
+use std::{sync::Arc, time::Duration};
 use targets::under_test::UnderTest;
 use tokio::{sync::watch, time::sleep};
+use transactions::{
+    TransactionOption,
+    evidence::{DeletedRange, LockRecord},
+};
 
 const ASKED_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
-type Step<'a, T = ()> = BoxFuture<'a, Result<T, RunError>>;
-/// Runs alongside the workload's clients.
-type Client<'a> = BoxFuture<'a, ()>;
-
-/// The steps of an observer, in their order. After an error or a second signal it is only dropped,
-/// which must end its tasks.
-trait Observer<'a>: Send + Sync {
-    /// Runs from before the load until all observers have settled.
-    fn background(&self) -> BoxFuture<'_, Infallible> {
-        pending().boxed()
-    }
-
-    /// Before the load, prepares a client that runs until the signal.
-    fn client(&self, _stop: watch::Receiver<bool>) -> Step<'a, Option<Client<'a>>> {
-        ok(None).boxed()
-    }
-
-    /// The faults are healed, and the final reads are over.
-    fn settled(&self, _is_whole: bool) -> BoxFuture<'_, ()> {
-        ready(()).boxed()
-    }
-
-    /// The background work stands still, and is dropped next.
-    fn stop(&self) {}
-
-    /// What it changed in the cluster and could not undo, in sentences.
-    fn left_behind(&self) -> Vec<String> {
-        Vec::new()
-    }
-
-    /// Completes its evidence.
-    fn finish(self: Box<Self>) -> Step<'a> {
-        ok(()).boxed()
-    }
-}
-
-impl Observer<'_> for Arc<Memberships> {
-    fn background(&self) -> BoxFuture<'_, Infallible> {
-        self.watch().boxed()
-    }
+/// Returns the evidence that the observers record in a run of this plan on these builds. The
+/// history's header promises it, so the run is not valid if an observer fails silently.
+pub(crate) fn promises(plan: &Plan, builds: &[ServerBuild]) -> Vec<Promise> {
+    // Episodes have their own clients, and their subscriptions are checked with their traces.
+    let runs_workload = plan.traits().runs_workload();
+    let options = transaction_features::options(plan, builds);
+    let all = [
+        (LockRecord::PROMISE, runs_workload && options.contains(&TransactionOption::ShortWaits)),
+        (
+            DeletedRange::PROMISE,
+            runs_workload && options.contains(&TransactionOption::RangeDeletes),
+        ),
+        (Promise::LIVENESS, plan.checks_liveness()),
+        (Promise::CHANGE_FEED, runs_workload && plan.config.workload.change_feed),
+        (ReadPathsReport::PROMISE, plan.row_prefix().is_some()),
+        (Promise::REPLICA_COMPARISON, inspection::compares_replicas(plan)),
+        (Trace::PROMISE, plan.is_administered_round()),
+        (AuditRecord::PROMISE, audit::is_promised(plan)),
+        (Promise::TIMESTAMPS, runs_workload && plan.affects_pd()),
+    ];
+    all.into_iter().filter_map(|(promise, is_made)| is_made.then_some(promise)).collect()
 }
 
 /// The observers of one run.
@@ -105,7 +98,7 @@ impl<'a> Observers<'a> {
         let timestamps = timestamps::Askers::begin(session);
         let liveness = liveness::observer::Liveness::begin(session).await;
         let feed = change_feed::Subscribers::begin(session).await?;
-        let monitor = liveness.as_ref().map(|it| Arc::clone(&it.monitor));
+        let monitor = liveness.as_ref().map(|liveness| Arc::clone(&liveness.monitor));
         let paths = path_readers::ReadPaths::new(session, monitor.clone());
         let audit = audit::Audit::begin(session, monitor.clone()).boxed().await;
         let operator = admin::Operator::begin(session).boxed().await;
@@ -137,7 +130,7 @@ impl<'a> Observers<'a> {
     }
 
     fn with(mut self, observer: Option<impl Observer<'a> + 'a>) -> Self {
-        self.all.extend(observer.map(|it| Box::new(it) as _));
+        self.all.extend(observer.map(|observer| Box::new(observer) as _));
         self
     }
 
@@ -165,13 +158,15 @@ impl<'a> Observers<'a> {
     /// Observes `work`, which also returns whether the cluster is healthy in the end.
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
     pub async fn follow<T>(&self, work: Step<'_, (T, bool)>) -> Result<T, RunError> {
-        let background = join_all(self.all.iter().map(|it| it.background()));
+        let background = join_all(self.all.iter().map(|observer| observer.background()));
         let settled = async {
-            let (result, is_whole) = work.await?;
+            let (result, is_healthy) = work.await?;
             for observer in &self.all {
-                observer.settled(is_whole).await;
+                observer.settled(is_healthy).await;
             }
-            self.all.iter().for_each(|it| it.stop());
+            for observer in &self.all {
+                observer.stop();
+            }
             Ok(result)
         };
         tokio::select! {
@@ -181,13 +176,13 @@ impl<'a> Observers<'a> {
     }
 
     /// Returns the reason once it is clear that the run can test none of its bounds.
-    pub async fn futile(&self, plan: &plan::Plan) -> Option<String> {
+    pub async fn futile(&self, plan: &Plan) -> Option<String> {
         self.monitor()?.useless_baseline(plan).await
     }
 
     /// What the observers could not undo, once they have settled.
     pub fn left_behind(&self) -> Vec<String> {
-        self.all.iter().flat_map(|it| it.left_behind()).collect()
+        self.all.iter().flat_map(|observer| observer.left_behind()).collect()
     }
 
     /// Completes the evidence. Returns the listeners, which hear events for as long as they live.
@@ -202,9 +197,9 @@ impl<'a> Observers<'a> {
 /// Returns the stores' longest lease. Without it no read of the whole run is checked for a
 /// majority, so a failed request is repeated once.
 async fn lease_ms(session: &Session<'_>) -> Option<u64> {
-    let (plan, cluster) = (session.stage.plan, &session.stage.cluster);
+    let cluster = &session.stage.cluster;
     let ask = || async {
-        if plan.config.target.is_ours() {
+        if session.stage.plan.config.target.is_ours() {
             cluster.lease_ms().await
         } else {
             cluster.longest_possible_lease_ms().await

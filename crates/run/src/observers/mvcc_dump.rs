@@ -9,11 +9,11 @@ use client::{
     DirectClient,
     direct::mvcc::{MvccResponse, is_unsupported},
 };
+use evidence::records::mvcc::{ColumnFamily, KeyRecords, MvccRecord, Ts, shortened};
 use futures::{StreamExt, stream};
 use histories::{Key, jsonl::Text};
 use std::{cmp::Reverse, collections::BTreeMap, path::Path, time::Duration};
 use tokio::time::{sleep, timeout};
-use evidence::records::mvcc::{ColumnFamily, KeyRecords, MvccRecord, Ts, shortened};
 
 /// The time for all keys.
 pub const WITHIN: Duration = Duration::from_secs(10);

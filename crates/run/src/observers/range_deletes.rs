@@ -1,6 +1,6 @@
 //! A client that writes a few keys of its own and deletes them as a range, again and again.
 
-use super::{Client, Observer, Step};
+use super::observer::{Client, Observer, Step};
 use crate::stage::{session::Session, transaction_features, transactional_options};
 use client::{DirectTransactions, direct::TransactionFeatures};
 use futures::{

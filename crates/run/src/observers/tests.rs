@@ -1,5 +1,7 @@
 use super::*;
+use futures::future::{BoxFuture, ok, pending, ready};
 use parking_lot::Mutex;
+use std::convert::Infallible;
 
 /// Logs its steps, and that it is dropped.
 struct Logging<'a>(char, &'a Mutex<Vec<String>>);

@@ -4,7 +4,7 @@
 //! asked too. Out: their answers in the history, a line about once a second. They decide nothing:
 //! `judge` does, from the history.
 
-use super::{Observer, Step};
+use super::observer::{Observer, Step};
 use crate::{recording::Recording, stage::session::Session};
 use client::TimestampClient;
 use cluster::simulation::Simulation;

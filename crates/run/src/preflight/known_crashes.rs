@@ -8,6 +8,7 @@
 
 use super::risk::Risk;
 use client::pd_http::ServerBuild;
+use evidence::known_bugs::{DESTROY_RACE, removes_replicas};
 use findings::known::{self, Build, KnownBug};
 use nemesis::{Fault, Verb};
 use plan::{
@@ -15,7 +16,6 @@ use plan::{
     config::{ReplicaRead, TransactionFeature, WorkloadName},
 };
 use transactions::{Options, TransactionOption};
-use evidence::known_bugs::{DESTROY_RACE, removes_replicas};
 
 const FOLLOWER_PANIC: &str = "follower-read-index-panic";
 

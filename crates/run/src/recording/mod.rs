@@ -14,6 +14,7 @@ pub(crate) mod service_meter;
 
 use client::{RawKv, Reply, direct::called_by};
 use clock::Clock;
+use evidence::{Record, outages::Outages, records::tester::Suspension};
 use histories::{
     Attempt, ClientId, Key, Operation, Outcome, Process, RecordedEvent, RecorderHandle, Seen, Step,
     Transaction, What,
@@ -33,7 +34,6 @@ use std::{
 use targets::redaction::{Redaction, ResponseFilter};
 use transactions::requests::Caller;
 use workload::transactions::Draft;
-use evidence::{outages::Outages, Record, records::tester::Suspension};
 
 /// The time between two tries of an operation after the faults.
 pub(crate) const WAIT_AFTER_FAILURE: Duration = Duration::from_millis(200);

@@ -4,11 +4,9 @@
 //! Each subject's own code asks [`UnderTest::lack_of`], and leaves itself out.
 
 use crate::{
+    observers::audit::is_audited,
     preflight::known_crashes::is_embedded,
-    stage::{
-        header::is_audited,
-        transaction_features::{ignored_options, support},
-    },
+    stage::transaction_features::{ignored_options, support},
 };
 use nemesis::{Pool, Verb};
 use plan::{

@@ -97,6 +97,7 @@ impl<'a> Run<'a> {
                     workload,
                     cluster: Arc::clone(&target),
                     requests: Arc::default(),
+                    observer_promises: crate::observers::promises,
                 };
                 self.prepare(&stage).await?;
                 self.record(&stage).await

@@ -81,7 +81,14 @@ pub(crate) fn stage<'a>(plan: &'a Plan, plan_hash: &'a str) -> Stage<'a, Simulat
     let mut cluster = SimulatedTarget::new(simulation, &workload);
     cluster.store_numbers = plan.store_ids().to_vec();
     let cluster = Arc::new(cluster);
-    Stage { plan, plan_hash, workload, cluster, requests: Arc::default() }
+    Stage {
+        plan,
+        plan_hash,
+        workload,
+        cluster,
+        requests: Arc::default(),
+        observer_promises: crate::observers::promises,
+    }
 }
 
 fn config(plan: &Plan) -> SimulationConfig {

@@ -22,7 +22,15 @@ use crate::{
     workers::{Trials, Workers, reading_again::read_again},
 };
 use ::liveness::{Check, Setup, Timing};
+use evidence::{
+    Record,
+    records::{
+        client::{ClientReport, Recovery},
+        ending::EndedEarly,
+    },
+};
 use futures::future::join_all;
+use histories::{Key, Recorder, RecorderOptions, What, fault::field::EarlyEnd};
 use nemesis::{NemesisReport, Observer};
 use plan::Branch;
 use run_directory::RunDirectory;
@@ -33,8 +41,6 @@ use tokio::{
     task::JoinSet,
     time::{Instant, sleep},
 };
-use histories::{Key, Recorder, RecorderOptions, What, fault::field::EarlyEnd};
-use evidence::{records::{client::{ClientReport, Recovery}, ending::EndedEarly}, Record};
 
 /// Virtual time in which every region must serve after the last healing, with the profile `fast`,
 /// whose elections take two seconds.

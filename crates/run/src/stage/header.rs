@@ -1,14 +1,13 @@
 //! Fills in the header of a history: what the run is, and the evidence that it promises.
 
-use super::{ClusterUnderTest, Stage, transaction_features};
+use super::{ClusterUnderTest, Stage};
 use crate::workers::expiry::EXPIRY_GRACE;
 use client::TikvClient;
-use episodes::admin::Trace;
 use evidence::{
     Field, Header, Promise, Record,
     header::{Ask, TestedVersion},
     known_bugs,
-    records::{audit::AuditRecord, client::ClientReport, ending::RunEnded, observers::ReadPathsReport},
+    records::{client::ClientReport, ending::RunEnded},
 };
 use findings::Topic;
 use histories::jsonl::Text;
@@ -19,7 +18,6 @@ use plan::{
 use std::collections::BTreeMap;
 use targets::servers::lacks::{Lack, Subject};
 use text::words::counted;
-use transactions::{TransactionOption, evidence::{DeletedRange, LockRecord}};
 use workload::Workload;
 
 impl<C: ClusterUnderTest> Stage<'_, C> {
@@ -100,23 +98,14 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let plan = self.plan;
         let workload = &plan.config.workload;
         let target = plan.config.target.capabilities();
-        let runs_workload = plan.traits().runs_workload();
-        let asks_followers = matches!(workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
-            && !self.workload.is_transactional();
-        let options = transaction_features::options(plan, &self.cluster.server_builds());
-        let has = |option| options.contains(&option) && runs_workload;
+        let asks_followers =
+            matches!(workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
+                && !self.workload.is_transactional();
         header.promise_kind(plan.traits());
+        for promise in (self.observer_promises)(plan, &self.cluster.server_builds()) {
+            header.promise(promise);
+        }
         for (promise, is_made) in [
-            // An episode's subscriptions are checked with its trace.
-            (Promise::CHANGE_FEED, workload.change_feed && runs_workload),
-            (ReadPathsReport::PROMISE, plan.row_prefix().is_some()),
-            (Promise::LIVENESS, plan.checks_liveness()),
-            (Promise::REPLICA_COMPARISON, compares_replicas(plan)),
-            (LockRecord::PROMISE, has(TransactionOption::ShortWaits)),
-            (DeletedRange::PROMISE, has(TransactionOption::RangeDeletes)),
-            (AuditRecord::PROMISE, is_audited(plan) && plan.is_round() || gives_orders(plan)),
-            (Trace::PROMISE, plan.is_administered_round()),
-            (Promise::TIMESTAMPS, plan.affects_pd() && runs_workload),
             (Promise::FOLLOWER_READS, asks_followers && target.real_tikv),
             (ClientReport::PROMISE, self.tests_client()),
             (Promise::RECOVERY, target.virtual_time),
@@ -136,30 +125,6 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             header.paused_count = self.counted_range().into();
         }
     }
-}
-
-/// Returns true if a run of this plan ends with a comparison of its replicas.
-pub(crate) fn compares_replicas(plan: &Plan) -> bool {
-    let shape = &plan.config.cluster;
-    plan.config.target.capabilities().real_tikv
-        && plan.traits().runs_workload()
-        && shape.stores.min(shape.replicas) > 1
-        && !plan.execution.is_brief
-}
-
-/// Returns true if a run of this plan ends with an audit. Only a round promises its results.
-pub(crate) fn is_audited(plan: &Plan) -> bool {
-    plan.config.target.capabilities().controls_tikv()
-        && plan.traits().runs_workload()
-        && !plan.execution.is_brief
-}
-
-/// Returns true for a search of administration that gives orders, and so promises their audit.
-fn gives_orders(plan: &Plan) -> bool {
-    plan.traits().own_workload == plan::kind::ADMIN.own_workload
-        && !(plan.traits().lists_episodes)(plan)
-        && plan.config.cluster.stores > 1
-        && u128::from(plan.config.time_ms) >= episodes::admin::ORDERS_FROM.as_millis()
 }
 
 fn describe_faults(plan: &Plan, header: &mut Header) {

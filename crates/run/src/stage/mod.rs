@@ -6,7 +6,7 @@
 //! interrupts and listeners, and `crate::simulate` in virtual time.
 
 mod clients;
-pub(crate) mod header;
+mod header;
 pub(crate) mod program_transactions;
 mod real;
 mod request_file;
@@ -29,7 +29,9 @@ use client::{
     pd_http::ServerBuild,
 };
 use cluster_settings::profile::Profile;
+use evidence::{Promise, records::ending::RunEnded};
 use histories::{Recorder, RecorderOptions, fault::ModeEffect};
+use judge::pipeline::prefix::Prefix;
 use plan::{
     Plan,
     config::{ClientName, Config},
@@ -41,8 +43,6 @@ use table_rows::as_rows;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
 use workload::Workload;
-use evidence::records::ending::RunEnded;
-use judge::pipeline::prefix::Prefix;
 
 /// The time in which the keys must be counted.
 pub(crate) const COUNT_WITHIN: Duration = Duration::from_mins(1);
@@ -117,6 +117,8 @@ pub(crate) struct Stage<'a, C> {
     pub cluster: Arc<C>,
     /// The latest transactional requests of all direct clients.
     pub requests: Arc<RequestLog>,
+    /// Returns the evidence that the observers record in a run of a plan on these builds.
+    pub observer_promises: fn(&Plan, &[ServerBuild]) -> Vec<Promise>,
 }
 
 impl<C: ClusterUnderTest> Stage<'_, C> {
@@ -174,8 +176,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             })?;
         }
         let header = self.header(self.mode_effects(&libraries).len());
-        let recorder =
-            Recorder::create(&files.history(), &header.to_stored(), options).map_err(RunError::NoRecorder)?;
+        let recorder = Recorder::create(&files.history(), &header.to_stored(), options)
+            .map_err(RunError::NoRecorder)?;
         let recording = Recording::new(Clock::start(), recorder.handle());
         if let Some(redaction) = redaction {
             recording.redact(redaction);
@@ -186,8 +188,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             recording.note(&used);
         }
         let effects = self.mode_effects(&workers.libraries);
-        recording
-            .nemesis_all(effects.iter().flat_map(ModeEffect::events));
+        recording.nemesis_all(effects.iter().flat_map(ModeEffect::events));
         recording.note(&RunEnded);
         recorder.finish().map_err(RunError::Recording)?;
         // With another client, the record would have only the tester's own requests.

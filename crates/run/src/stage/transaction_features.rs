@@ -5,13 +5,13 @@ use client::{
     direct::{TransactionEffect, TransactionFeatures},
     pd_http::ServerBuild,
 };
+use evidence::records::transactions::OptionsUsed;
+use histories::fault::ModeEffect;
 use plan::{
     Plan,
     config::{Config, TransactionFeature, value_name},
 };
 use transactions::{Options, Support, TransactionOption, TransactionOption::RangeDeletes};
-use evidence::records::transactions::OptionsUsed;
-use histories::fault::ModeEffect;
 
 /// Returns the plan's options that no store lacks, and that may be sent.
 pub(crate) fn options(plan: &Plan, builds: &[ServerBuild]) -> Options {

@@ -1,12 +1,12 @@
 //! Watches a run: shows the progress, and ends a phase that is over or no longer makes sense.
 
 use crate::{RunError, interrupt::Urgency, stage::session::Session};
+use histories::fault::field::EarlyEnd;
+use judge::JudgeError;
 use nemesis::awake::Instant;
 use std::{collections::VecDeque, time::Duration};
 use targets::observe::observed_cluster::ObservedCluster;
 use text::progress::Pace;
-use histories::fault::field::EarlyEnd;
-use judge::JudgeError;
 
 /// The interval of showing the progress and of asking the recorder if it still records.
 const LOOK_EVERY: Duration = Duration::from_millis(250);

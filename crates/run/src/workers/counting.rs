@@ -5,11 +5,11 @@
 
 use crate::recording::{Client, WAIT_AFTER_FAILURE as TRY_AGAIN_AFTER};
 use client::RawKv;
+use evidence::records::key_counts::KeyCounts;
 use histories::{Answer, Operation, Outcome};
 use nemesis::awake::Instant;
 use plan::workload::key_range::{CountedRange, next_start};
 use std::time::Duration;
-use evidence::records::key_counts::KeyCounts;
 
 /// Counts the keys, puts one more and counts again, as far as that succeeds in time.
 pub async fn count(

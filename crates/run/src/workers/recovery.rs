@@ -7,6 +7,7 @@
 
 use super::{Workers, request, trials::written_keys};
 use client::{RawKv, RequestOutcome, Supervisor};
+use evidence::records::client::Recovery;
 use futures::future::join_all;
 use histories::{Key, Outcome};
 use nemesis::awake::Instant;
@@ -14,7 +15,6 @@ use parking_lot::Mutex;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::time::sleep;
 use workload::Request;
-use evidence::records::client::Recovery;
 
 const BETWEEN_ROUNDS: Duration = Duration::from_millis(250);
 /// Instances start one after another, so that their transactions do not all conflict.

@@ -1,5 +1,9 @@
 //! Describes the operations and faults of a history.
 
+use evidence::{
+    Promise, Record,
+    records::{audit::AuditRecord, membership::MembershipRecord},
+};
 use histories::{
     Answer, AnswerRef, EventRef, FaultEvent, Key, Operation, OperationRef, OutcomeRef, StepKind,
     WhatRef,
@@ -8,7 +12,6 @@ use histories::{
     transaction::{Seen, Step},
 };
 use std::borrow::Cow;
-use evidence::{Record, Promise, records::{audit::AuditRecord, membership::MembershipRecord}};
 
 /// The number of items shown of a batch, a scan or a list.
 pub(super) const ITEMS_MAX: usize = 8;
@@ -199,7 +202,12 @@ fn value(bytes: Option<&[u8]>) -> Cow<'_, str> {
 fn fault(step: &FaultEvent, is_end: bool) -> Option<String> {
     let (name, fields) = (step.step.name(), step.value());
     let observes = step.step.kind() == StepKind::Observes
-        || [Promise::LIVENESS.name(), judge::checks::admin::NAME, AuditRecord::NAME, MembershipRecord::NAME]
+        || [
+            Promise::LIVENESS.name(),
+            judge::checks::admin::NAME,
+            AuditRecord::NAME,
+            MembershipRecord::NAME,
+        ]
         .contains(&name);
     let unit = if matches!(name, "transfer-leader" | "move-replica") { "store-" } else { "" };
     let ends =

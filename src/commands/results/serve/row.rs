@@ -8,6 +8,7 @@ use super::{
     verdict_head::{self, VerdictHead},
 };
 use campaigns::old_secrets::OldSecrets;
+use evidence::Header;
 use run_directory::{
     RunDirectory,
     plain_file::{self, PLAN_BYTES_MAX},
@@ -21,7 +22,6 @@ use std::{
     time::{Duration, SystemTime},
 };
 use targets::undo::state;
-use evidence::Header;
 
 /// The longest header, bytes.
 const HEADER_MAX: u64 = 256 << 10;
@@ -123,7 +123,9 @@ pub fn read(run: &RunDirectory, id: &str) -> RunRow {
         began: stamp(began).unwrap_or_else(|| modified(run.path())),
         reason: whole.map_or_else(|| says.clone(), |whole| secrets.hide_in(&whole.reason)),
         says,
-        target: secrets.hide_in(&target.unwrap_or_else(|| text(header.target.stored(), "/config/target/kind"))),
+        target: secrets.hide_in(
+            &target.unwrap_or_else(|| text(header.target.stored(), "/config/target/kind")),
+        ),
         workload: text(header.workload.stored(), "/config/workload/name"),
         nemesis: faults.join(", "),
         seed: header.seed.stored().or_else(|| plan.pointer("/config/seed")).and_then(Value::as_u64),

@@ -1,9 +1,9 @@
 //! How long each flaw may last, and whether TiKV guarantees that it ends. The observer polls for
 //! exactly as long as the check needs.
 
+use evidence::records::audit::{Flaw, Lasting, Timers};
 use liveness::{Bound, Check};
 use text::words::seconds;
-use evidence::records::audit::{Flaw, Lasting, Timers};
 
 /// A longer time until stale peers ask PD is not awaited. TiKV's default is two hours.
 const STALE_PEER_MS_MAX: u64 = 30_000;

@@ -14,12 +14,23 @@ pub(crate) mod tests;
 
 pub use limits::Limit;
 
+use crate::{
+    Verdict,
+    checks::{
+        check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
+        progress::LIVENESS,
+    },
+    excuses::{Claim, Premise},
+    verdict::Audit,
+};
+use evidence::{
+    Header, Promise, Record, quoted,
+    records::audit::{AuditRecord, Change, Flaw, Lasting, NAME, Part, Report, Seen, Timers},
+};
 use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
+use histories::{EventRef, WhatRef};
 use snapshots::Snapshots;
 use text::words::seconds;
-use histories::{EventRef, WhatRef};
-use crate::{Verdict, checks::{check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation}, progress::LIVENESS}, excuses::{Claim, Premise}, verdict::Audit};
-use evidence::{records::audit::{Change, Flaw, Lasting, NAME, Part, AuditRecord, Report, Seen, Timers}, quoted, Header, Record, Promise};
 
 const NS_PER_MS: u64 = 1_000_000;
 
@@ -72,7 +83,8 @@ impl Check for AuditCheck {
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, AuditRecord::PROMISE, "the results of the audit").filter(|_| !self.is_unsupported)
+        announced(header, AuditRecord::PROMISE, "the results of the audit")
+            .filter(|_| !self.is_unsupported)
     }
 
     fn reads_operations(&self) -> bool {

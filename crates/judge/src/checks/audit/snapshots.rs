@@ -4,11 +4,17 @@
 //! damaged or lost between two stores, which is a violation.
 
 use super::known_snapshots;
+use crate::{
+    checks::check::{Outcome, violation},
+    verdict::Audit,
+};
+use evidence::{
+    quoted,
+    records::audit::{Discrepancy, FailedSnapshot},
+};
 use findings::{Finding, Kind, Subject};
 use histories::{FaultEvent, FaultStep};
 use std::collections::BTreeSet;
-use crate::{checks::check::{Outcome, violation}, verdict::Audit};
-use evidence::{records::audit::{Discrepancy, FailedSnapshot}, quoted};
 
 /// The name of the finding.
 const FAILED_SNAPSHOT: &str = "failed snapshot";

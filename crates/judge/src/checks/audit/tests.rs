@@ -1,9 +1,13 @@
 //! The check on correct, violating and missing evidence.
 
+use crate::{
+    RunVerdict::{Invalid, Stuck, Unknown, Valid},
+    Verdict,
+    checks::tests::samples::{Run, Sample, exit, liveness, nemesis, traffic},
+};
+use evidence::records::audit::Part;
 use findings::{Gap, Kind};
 use serde_json::{Value, json};
-use crate::{RunVerdict::{Invalid, Stuck, Unknown, Valid}, Verdict, checks::tests::samples::{Run, Sample, exit, liveness, nemesis, traffic}};
-use evidence::records::audit::Part;
 
 fn report(part: Part, seen: &Value, doubt: Option<&str>) -> Vec<Value> {
     nemesis(700, "audit", json!({ "report": { "part": part, "seen": seen, "doubt": doubt } }))
@@ -80,10 +84,13 @@ fn a_stray_replica_proves_nothing_under_long_timers_starvation_or_a_crash() {
 fn pd_may_have_outdated_regions_if_they_hibernate_under_long_timers() {
     let timing = &liveness().events[1]["value"]["setup"]["timing"];
     let timers = json!({ "timing": timing, "stale-peer-ms": 7_200_000 });
-    let mut timers: evidence::records::audit::Timers = serde_json::from_value(timers).expect("timers");
+    let mut timers: evidence::records::audit::Timers =
+        serde_json::from_value(timers).expect("timers");
     for (wake_ms, is_guaranteed) in [(0, true), (13_000, false)] {
         timers.timing.wake_ms = wake_ms;
-        for flaw in [evidence::records::audit::Flaw::WrongReplica, evidence::records::audit::Flaw::Hole] {
+        for flaw in
+            [evidence::records::audit::Flaw::WrongReplica, evidence::records::audit::Flaw::Hole]
+        {
             assert_eq!(timers.limit(flaw).is_guaranteed, is_guaranteed, "{flaw:?}");
         }
     }

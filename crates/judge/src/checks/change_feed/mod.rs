@@ -2,6 +2,23 @@
 
 mod evidence;
 
+use crate::{
+    Verdict,
+    checks::{
+        check::{Check, Facts, Found, Outcome, announced, missing, vacuous, violation},
+        end::NAME as END_CHECK,
+        observers,
+    },
+    excuses::{Claim, Premise},
+    measurements::traffic::Window,
+};
+use ::evidence::{
+    Header, Promise, Record,
+    records::{
+        ending::RunEnded,
+        observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
+    },
+};
 use findings::{Finding, Kind};
 use run_directory::{RunDirectory, plain_file};
 use std::{
@@ -9,8 +26,6 @@ use std::{
     path::{Path, PathBuf},
 };
 use transactions::change_feed::{Checked, Support, Violation};
-use crate::{Verdict, checks::{check::{Check, Facts, Found, Outcome, announced, missing, vacuous, violation}, end::NAME as END_CHECK, observers}, excuses::{Claim, Premise}, measurements::traffic::Window};
-use ::evidence::{records::{observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport}, ending::RunEnded}, Header, Record, Promise};
 
 /// The name of the finding that the feed's file is missing or damaged.
 pub const UNREADABLE_FEED: &str = "unreadable feed";

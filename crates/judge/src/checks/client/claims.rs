@@ -1,5 +1,15 @@
 //! The ways in which a client can fail, as findings. Each names the client and its error.
 
+use super::NAME;
+use crate::{
+    checks::check::vacuous,
+    excuses::{Claim, Premise},
+    measurements::traffic::Window,
+};
+use evidence::{
+    quoted,
+    records::client::{ClientExit, Recovery},
+};
 use findings::{
     Finding, Kind, Severity,
     excuse::Ground,
@@ -8,9 +18,6 @@ use findings::{
 use liveness::{FailureStreak, MissedFailover};
 use std::collections::BTreeSet;
 use text::words::{counted, seconds};
-use crate::{checks::check::vacuous, excuses::{Claim, Premise}, measurements::traffic::Window};
-use evidence::{records::client::{ClientExit, Recovery}, quoted};
-use super::NAME;
 
 const MISSED_FAILOVER: &str = "missed failover";
 

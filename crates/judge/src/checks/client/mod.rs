@@ -8,12 +8,22 @@ mod claims;
 #[cfg(test)]
 mod tests;
 
+use crate::{
+    Verdict,
+    checks::{
+        check::{Check, Facts, Outcome, announced, missing, vacuous},
+        requests::result_name,
+    },
+    excuses::{Claim, Premise},
+};
+use evidence::{
+    Header, Record, quoted,
+    records::client::{ClientReport, Recovery},
+};
 use findings::{
     Finding, Kind, Requested, Severity, Status, Topic,
     progress::{Attempts, Progress},
 };
-use crate::{Verdict, checks::{check::{Check, Facts, Outcome, announced, missing, vacuous}, requests::result_name}, excuses::{Claim, Premise}};
-use evidence::{quoted, Header, Record, records::client::{ClientReport, Recovery}};
 use histories::{EventRef, Process};
 
 /// The name of the check and of its result.

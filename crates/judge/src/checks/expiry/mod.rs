@@ -9,20 +9,26 @@ mod clocks;
 mod tests;
 mod writes;
 
-
+use crate::{
+    checks::check::{Check, Facts, Found, Outcome, vacuous, violation},
+    excuses::{Claim, Premise},
+    measurements::traffic::Window,
+};
 use accesses::{for_each_write, returned};
 use clocks::Clocks;
+use evidence::Header;
 use findings::{Finding, Requested, Status, Topic};
+use histories::{
+    Answer, AnswerRef, ClientId, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef,
+    Process, WhatRef, jsonl::Text,
+};
+use plan::config::WorkloadName;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::{
     collections::{BTreeMap, BTreeSet},
     hash::BuildHasher,
 };
 use writes::{Digest, Write, Writes};
-use evidence::Header;
-use histories::{Answer, AnswerRef, ClientId, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef, Process, WhatRef, jsonl::Text};
-use crate::{checks::check::{Check, Facts, Found, Outcome, vacuous, violation}, excuses::{Claim, Premise}, measurements::traffic::Window};
-use plan::config::WorkloadName;
 
 pub(crate) const NAME: &str = "expiry";
 

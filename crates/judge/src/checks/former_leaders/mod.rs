@@ -9,12 +9,15 @@
 //! Such a request waits in the store's socket next to the messages that depose it. This check only
 //! reports coverage: a wrong response is found by the check of the operations.
 
+use crate::checks::check::{Check, Facts, Outcome};
+use evidence::{
+    Header,
+    outages::{Loss, Outages},
+};
+use histories::{Attempt, EventRef, Operation, OperationRef, OutcomeRef, WhatRef};
 use nemesis::{RegionId, StoreId};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
-use crate::checks::check::{Check, Facts, Outcome};
-use evidence::{outages::{Loss, Outages}, Header};
-use histories::{Attempt, EventRef, Operation, OperationRef, OutcomeRef, WhatRef};
 
 /// The name of the check.
 pub const NAME: &str = "former-leaders";

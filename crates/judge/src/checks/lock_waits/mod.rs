@@ -15,13 +15,18 @@ mod sleepers;
 #[cfg(test)]
 pub(crate) mod tests;
 
+use crate::{
+    checks::check::{Check, Facts, Found, Outcome, announced, missing},
+    excuses::{Claim, Premise},
+    measurements::traffic::Window,
+    verdict::LockWaits,
+};
+use evidence::{Header, Record, quoted};
 use findings::Finding;
+use histories::EventRef;
 use recent::Recent;
 use std::collections::BTreeMap;
 use transactions::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
-use crate::{checks::check::{Check, Facts, Found, Outcome, announced, missing}, excuses::{Claim, Premise}, measurements::traffic::Window, verdict::LockWaits};
-use evidence::{quoted, Header, Record};
-use histories::EventRef;
 
 /// The name of the check.
 pub const NAME: &str = LockWaits::CHECK;
@@ -162,7 +167,11 @@ impl Check for LockWaitCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        let Some(record) = evidence::read::<LockRecord>(event).map_err(|error| error.to_string())? else { return Ok(()) };
+        let Some(record) =
+            evidence::read::<LockRecord>(event).map_err(|error| error.to_string())?
+        else {
+            return Ok(());
+        };
         self.waits.extend(record.waits);
         self.releases.extend(record.releases);
         self.is_complete |= record.is_last;

@@ -7,9 +7,9 @@
 //! A split changes no voter. So a later epoch of a key that [`continues`] an earlier one
 //! is settled with it, and confirms it for that key.
 
+use evidence::records::membership::is_part;
 use nemesis::{Membership, RegionId};
 use std::{collections::BTreeMap, ops::Bound};
-use evidence::records::membership::is_part;
 
 /// The check of a majority is polynomial in the replicas, so a report with more is ignored.
 const REPLICAS_MAX: usize = 32;

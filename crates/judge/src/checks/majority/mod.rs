@@ -20,17 +20,21 @@ mod trials;
 
 pub use results::summary;
 
+use crate::checks::check::{Check, Facts, Outcome};
 use access::Access;
-use inferred::Inference;
 use epochs::Epochs;
+use evidence::{
+    Header, Record,
+    outages::Outages,
+    records::{membership::MembershipRecord, tester::Suspension},
+};
+use histories::{Attempt, ClientId, EventRef, FaultEvent, FaultStep, Process, WhatRef};
+use inferred::Inference;
 use nemesis::StoreId;
 use proto::kvrpcpb::ApiVersion;
 use rustc_hash::FxHashMap;
 use std::path::Path;
 use trials::{Stake, Trial};
-use histories::{Attempt, ClientId, EventRef, FaultEvent, FaultStep, Process, WhatRef};
-use crate::checks::check::{Check, Facts, Outcome};
-use evidence::{outages::Outages, records::{membership::MembershipRecord, tester::Suspension}, Header, Record};
 
 /// The name of the check, and of its goal.
 pub const NAME: &str = crate::verdict::Warning::MAJORITY;
@@ -77,7 +81,8 @@ impl MajorityCheck {
             }
             // A host undoes the faults of a silent tester. Only a store's silence is checked later.
             _ if Suspension::is_step(step) => {
-                let begin_ns = Suspension::of_step(step).map_or(0, |suspension| suspension.begin_ns);
+                let begin_ns =
+                    Suspension::of_step(step).map_or(0, |suspension| suspension.begin_ns);
                 self.outages.end(begin_ns, |it| it.store().is_none() || self.inference.is_some());
             }
             _ => {}

@@ -4,12 +4,18 @@ use super::{
     Access, MajorityCheck, NAME,
     trials::{Request, Served, Trial},
 };
+use crate::{
+    checks::check::{Facts, Outcome, violation},
+    verdict::Warning,
+};
+use evidence::{
+    outages::{Loss, Outage, has_majority},
+    quoted,
+};
 use explain::words::moment;
 use findings::{Finding, Requested, Status, Subject, Topic};
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::counted;
-use crate::{checks::check::{Facts, Outcome, violation}, verdict::Warning};
-use evidence::{outages::{Loss, Outage, has_majority}, quoted};
 
 /// The number of undecided requests that a verdict names.
 const UNCERTAIN_MAX: usize = 20;

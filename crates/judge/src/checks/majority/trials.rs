@@ -4,10 +4,10 @@ use super::{
     MajorityCheck,
     access::{self, Access},
 };
+use evidence::outages::has_majority;
 use histories::{AnswerRef, Attempt, ClientId, Operation, OperationRef, OutcomeRef, jsonl::Text};
 use nemesis::StoreId;
 use proto::{keys::KeyMode, kvrpcpb::ApiVersion};
-use evidence::outages::has_majority;
 
 /// The requests to one region under one set of outages that takes its majority.
 #[derive(Debug, Clone)]

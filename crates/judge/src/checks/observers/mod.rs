@@ -7,35 +7,46 @@ mod read_paths;
 #[cfg(test)]
 mod tests;
 
+use crate::{
+    Verdict,
+    checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
+    excuses::{Claim, Premise},
+};
+use evidence::{
+    Header, MalformedRecord, Promise, Record,
+    migrate::PathResults,
+    records::observers::{
+        CHANGE_FEED, ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS,
+        RaftFaultsReport, ReadPathsReport,
+    },
+};
 use findings::Kind;
-use crate::{Verdict, checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation}, excuses::{Claim, Premise}};
-use evidence::{records::observers::{CHANGE_FEED, ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS, RaftFaultsReport, ReadPathsReport}, Header, Record, Promise, MalformedRecord, migrate::PathResults};
 use histories::EventRef;
 
 /// Returns the findings and counts of a report. `recorded_ns` is the time of the report, and `awake` says when
-    /// the tester had to run to see a stall with some time.
-    pub(crate) fn outcome(
-        report: &ObserverReport,
-        recorded_ns: u64,
-        awake: impl Fn(Option<u64>) -> Premise,
-    ) -> Outcome {
-        let claims = report.findings.iter().filter_map(|it| {
-            let (name, sentence) = (&it.name, it.sentence.clone());
-            let no_exit = it.at_ns.map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| {
-                Premise::ServersUp { at_ns }
-            });
-            let (mut finding, premises) = match it.kind {
-                ObserverFindingKind::Context => return None,
-                ObserverFindingKind::Stall => {
-                    (stall(Kind::Stall, name, sentence), vec![no_exit, awake(it.at_ns)])
-                }
-                ObserverFindingKind::Violation => (violation(name, sentence), Vec::new()),
-            };
-            finding.cause.clone_from(&it.cause);
-            Some(Claim::new(finding.at(it.at_ns).shown_by(it.evidence.clone()), premises))
-        });
-        Outcome { covered: report.counts.clone(), ..Outcome::claiming(claims) }
-    }
+/// the tester had to run to see a stall with some time.
+pub(crate) fn outcome(
+    report: &ObserverReport,
+    recorded_ns: u64,
+    awake: impl Fn(Option<u64>) -> Premise,
+) -> Outcome {
+    let claims = report.findings.iter().filter_map(|it| {
+        let (name, sentence) = (&it.name, it.sentence.clone());
+        let no_exit = it
+            .at_ns
+            .map_or(Premise::NoExitBefore { recorded_ns }, |at_ns| Premise::ServersUp { at_ns });
+        let (mut finding, premises) = match it.kind {
+            ObserverFindingKind::Context => return None,
+            ObserverFindingKind::Stall => {
+                (stall(Kind::Stall, name, sentence), vec![no_exit, awake(it.at_ns)])
+            }
+            ObserverFindingKind::Violation => (violation(name, sentence), Vec::new()),
+        };
+        finding.cause.clone_from(&it.cause);
+        Some(Claim::new(finding.at(it.at_ns).shown_by(it.evidence.clone()), premises))
+    });
+    Outcome { covered: report.counts.clone(), ..Outcome::claiming(claims) }
+}
 
 impl Verdict {
     /// The name of the faults that an observer injected. They are in no schedule or list of faults.

@@ -1,8 +1,8 @@
 //! Marks the faults and kinds of operation that the evidence of a failure involves as failed.
 
 use crate::Verdict;
-use findings::{Status, Topic};
 use evidence::Header;
+use findings::{Status, Topic};
 
 pub(crate) fn blame(run: &mut Verdict, header: &Header) {
     let explanations = &run.explanations;

@@ -1,13 +1,26 @@
 //! Gives each request its result.
 
+use super::{
+    REQUESTS,
+    operations::{Count, Operations},
+    substitutes,
+};
+use crate::{
+    Verdict,
+    checks::{
+        check::{Check, Facts, Outcome, missing, vacuous},
+        client,
+        end::NAME as END_CHECK,
+    },
+    excuses::{Claim, Premise},
+    measurements::faults_seen::FaultSeen,
+};
+use evidence::{Header, header::Ask, quoted, records::transactions::OptionsUsed};
 use findings::{Finding, Kind, Requested, Severity, Status};
+use histories::EventRef;
+use plan::options::Evidence;
 use std::collections::BTreeMap;
 use transactions::{Feature, Support, TransactionOption};
-use plan::options::Evidence;
-use crate::{Verdict, checks::{check::{Check, Facts, Outcome, missing, vacuous}, client, end::NAME as END_CHECK}, excuses::{Claim, Premise}, measurements::faults_seen::FaultSeen};
-use evidence::{header::Ask, quoted, Header, records::transactions::OptionsUsed};
-use histories::EventRef;
-use super::{REQUESTS, operations::{Count, Operations}, substitutes};
 
 /// The figure of a request that took effect, or the reason why it did not.
 type Effect = Result<String, String>;
@@ -32,7 +45,9 @@ impl Check for RequestCheck {
 
     fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
         self.operations.observe(event);
-        if let Some(OptionsUsed(counts)) = evidence::read(event).map_err(|error| error.to_string())? {
+        if let Some(OptionsUsed(counts)) =
+            evidence::read(event).map_err(|error| error.to_string())?
+        {
             self.options = counts;
         }
         Ok(())
@@ -191,8 +206,12 @@ fn took_effect(times: u64) -> Effect {
 }
 
 fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
-    let own: Vec<&FaultSeen> =
-        run.faults.iter().map(|it| &it.seen).filter(|it| ask.is_met_by_fault(&it.name, it.fault)).collect();
+    let own: Vec<&FaultSeen> = run
+        .faults
+        .iter()
+        .map(|it| &it.seen)
+        .filter(|it| ask.is_met_by_fault(&it.name, it.fault))
+        .collect();
     let first = own.first().ok_or("it was never injected")?;
     let lacks_election = run.liveness.as_ref().is_some_and(|it| it.is_vacuous);
     // Each of these faults ends with a failover or a stall, unless the end of the run cuts it short.

@@ -3,15 +3,15 @@
 //! The load and the final reads do not count, since they would hide a kind that always fails. The
 //! figures of a kind that was tested are those of the summary: all operations after the load.
 
+use crate::checks::check::{FRUITLESS_ATTEMPTS, never_worked};
+use evidence::{header::Ask, quoted};
 use findings::{Finding, Topic};
 use histories::{
     AnswerRef, EventRef, FaultStep, Operation, OperationRef, OutcomeRef, WhatRef,
     transaction::{Mode, Step},
 };
-use std::collections::BTreeMap;
-use crate::checks::check::{FRUITLESS_ATTEMPTS, never_worked};
-use evidence::{header::Ask, quoted};
 use plan::options::Evidence;
+use std::collections::BTreeMap;
 
 /// A kind that nobody named is required if it failed at least this often, and if the other
 /// operations' failures make that less likely than [`BY_CHANCE`].

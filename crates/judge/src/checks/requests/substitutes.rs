@@ -2,10 +2,10 @@
 //!
 //! They still tested the cluster, so their own results stay.
 
-use findings::Topic;
-use evidence::{header::Ask, Header};
-use plan::options::Evidence;
 use super::operations::Operations;
+use evidence::{Header, header::Ask};
+use findings::Topic;
+use plan::options::Evidence;
 
 pub(super) fn note_untested(asks: &mut Vec<Ask>, header: &Header, operations: &Operations) {
     let Some(listed) = header.sent_directly.get() else { return };

@@ -5,14 +5,14 @@ use crate::{
     checks::tests::samples::{Run, exit, nemesis, scan, traffic},
     merge::parts::Merged,
 };
+use evidence::header::Ask;
 use findings::{
     Gap,
     Status::{self, Failed, NotTested, Passed},
     Topic,
 };
-use serde_json::{Value, json};
-use evidence::header::Ask;
 use plan::options::Evidence;
+use serde_json::{Value, json};
 
 fn fault(index: u64, name: &str, state: &str) -> Vec<Value> {
     let value = |it| json!({ "fault": index, "name": name, "stores": [{ "id": 1, "state": it }] });
@@ -147,10 +147,7 @@ fn a_long_run_needs_each_request_in_one_of_its_parts() {
 fn a_response_that_breaks_the_protocol_costs_the_verdict() {
     for (malformed, verdict) in [(None, RunVerdict::Valid), (Some("oops"), RunVerdict::Unknown)] {
         let report = json!({ "client": "a", "recovery": "served", "malformed": malformed });
-        assert_eq!(
-            assess(&[], &nemesis(9, "client-recovery", report)).result(),
-            verdict
-        );
+        assert_eq!(assess(&[], &nemesis(9, "client-recovery", report)).result(), verdict);
     }
 }
 

@@ -20,14 +20,14 @@ use crate::{JudgeError, Verdict, measurements::transaction_evidence::Involved, v
 use checker::{
     Anomalous, AnomalyKind, Counterexample, Dependency, Finding, HistoryVerdict, KeyVerdict,
 };
+use evidence::header::CounterexampleHeader;
+use histories::{Source, import::FilePosition, jsonl};
 use run_directory::{OutputKind, plain_file::Fresh};
 use std::{
     collections::BTreeSet,
     io::{self, BufWriter},
     path::{Path, PathBuf},
 };
-use histories::{Source, import::FilePosition, jsonl};
-use evidence::header::CounterexampleHeader;
 
 /// The number of counterexamples drawn; the others are only in their files.
 const DRAWN_MAX: usize = 3;

@@ -4,8 +4,8 @@
 //! then follows that range, and panics. It needs the removal of a replica; regions split by themselves.
 
 use crate::{Verdict, measurements::crashes::signature_of};
-use histories::fault::ExitDiagnosis;
 use evidence::known_bugs::removes_replicas;
+use histories::fault::ExitDiagnosis;
 
 const MESSAGE: &str = "no entry found for key";
 /// This file indexes the map only with the id of a range.

@@ -13,7 +13,13 @@ pub(crate) mod stock_scans;
 pub(crate) mod tests;
 
 use crate::Verdict;
-use evidence::{Header, Promise, Record, records::{observers::{ReadPathsReport, RaftFaultsReport}, audit::AuditRecord}};
+use evidence::{
+    Header, Promise, Record,
+    records::{
+        audit::AuditRecord,
+        observers::{RaftFaultsReport, ReadPathsReport},
+    },
+};
 use findings::known::{self, Build, Circumstances, Need, Withdrawal};
 
 /// The number of clients that it takes to make TiKV merge gets.
@@ -72,7 +78,9 @@ fn needs_met(header: &Header, measured: &Verdict) -> Vec<Need<'static>> {
     let totals = measured.interleavings.as_ref().map(|search| &search.totals);
     let has_subscribed = totals.is_some_and(|totals| totals.events.contains_key("subscriptions"));
     // These move leaders without a fault of their own. A round inherits the faults of earlier ones.
-    let moves_leaders = totals.is_some() || header.promises(RaftFaultsReport::PROMISE) || header.promises(AuditRecord::PROMISE);
+    let moves_leaders = totals.is_some()
+        || header.promises(RaftFaultsReport::PROMISE)
+        || header.promises(AuditRecord::PROMISE);
     let all = [
         (Need::ReplicaReads, header.promises(Promise::FOLLOWER_READS)),
         (Need::ChangeFeed, header.promises(Promise::CHANGE_FEED) || has_subscribed),

@@ -1,10 +1,16 @@
 //! A run for each excuse and known bug, and failures that have nothing to do with them.
 
+use crate::{
+    checks::{
+        audit::known_snapshots,
+        tests::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic},
+    },
+    excuses::known::{feed_tests, restores},
+};
 use findings::known::{KnownBug, Need, REGISTRY};
+use histories::fault::field::EarlyEnd;
 use serde_json::{Value, json};
 use std::{ops::Range, sync::LazyLock};
-use histories::fault::field::EarlyEnd;
-use crate::{checks::{audit::known_snapshots, tests::samples::{self, Run, Sample, exit, liveness, nemesis, stall, traffic}}, excuses::known::{feed_tests, restores}};
 
 pub const SECOND: u64 = 1_000_000_000;
 pub const KNOWN_PANIC: &str = "assertion failed: read.read_index.is_some()";

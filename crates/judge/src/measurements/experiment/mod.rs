@@ -12,11 +12,15 @@ use crate::measurements::{
     key_count::CountFinder,
     traffic::{Traffic, Window},
 };
-use gap::{Gap, Held};
-use serde::Serialize;
 use evidence::Header;
-use histories::{EventRef, FaultEvent, FaultStep, WhatRef, cluster_sample::ProcessWord, fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured, WindowNs}};
+use gap::{Gap, Held};
+use histories::{
+    EventRef, FaultEvent, FaultStep, WhatRef,
+    cluster_sample::ProcessWord,
+    fault::field::{self, RegionChange, StoreRole, StoreSaid, ThroughputMeasured, WindowNs},
+};
 use plan::kind::scenario::{ScenarioConfig, ScenarioName};
+use serde::Serialize;
 
 /// The weight of a finding in the verdict.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, serde::Deserialize)]

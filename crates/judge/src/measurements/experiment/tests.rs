@@ -1,9 +1,9 @@
 //! Tests of experiments: their events, and the findings from them.
 
 use super::*;
+use evidence::Header;
 use histories::{Answer, Event, Operation, Outcome, Process, What};
 use serde_json::{Value, json};
-use evidence::Header;
 
 const MS: u64 = 1_000_000;
 

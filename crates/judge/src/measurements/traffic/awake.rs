@@ -1,8 +1,8 @@
 //! The suspensions of the tester in a history, and the clock that leaves them out.
 
 use super::Window;
-use histories::{EventRef, WhatRef};
 use evidence::records::tester::Suspension;
+use histories::{EventRef, WhatRef};
 
 /// Disjoint suspensions in order, each with the total length up to its end.
 #[derive(Debug, Clone, Default)]

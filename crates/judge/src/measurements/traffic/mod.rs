@@ -12,6 +12,7 @@ pub(crate) use served::OUTAGE_NS;
 pub use served::Served;
 
 use awake::Suspensions;
+use evidence::{Record, records::client::ClientReport};
 use histories::{
     Answer, AnswerRef, EventRef, FaultStep, Format, OperationRef, OutcomeRef, Process, WhatRef,
     import::Assumed, import::INITIAL_CLIENT,
@@ -21,8 +22,6 @@ use serde::{Deserialize, Serialize};
 use served::ServiceGaps;
 use std::collections::{BTreeMap, HashMap};
 use successes::Successes;
-use evidence::{Record, records::client::ClientReport};
-
 
 /// The outcomes of operations of one kind.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,10 +4,10 @@
 //! they wrote or should have read, with one neighbour on each side, and the key's lock.
 
 use super::{Involved, TransactionOutcome};
+use evidence::records::mvcc::{ColumnFamily, KeyRecords, MvccRecord, Ts, shortened};
 use histories::{Key, Mode, Step, jsonl::Text};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use evidence::records::mvcc::{ColumnFamily, KeyRecords, MvccRecord, Ts, shortened};
 
 /// The most records of one excerpt.
 const ROWS_MAX: usize = 40;

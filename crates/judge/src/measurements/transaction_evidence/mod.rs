@@ -11,6 +11,7 @@ mod tests;
 pub use excerpt::{Excerpt, ExcerptRow};
 
 use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
+use evidence::records::mvcc::{self, Ts};
 use histories::{
     Answer, ClientId, Event, Key, Mode, Operation, Outcome, Process, Step, What, jsonl,
 };
@@ -20,7 +21,6 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     path::Path,
 };
-use evidence::records::mvcc::{self, Ts};
 
 /// The number of anomalies that get evidence.
 const ANOMALIES_MAX: usize = 5;

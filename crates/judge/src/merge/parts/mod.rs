@@ -9,10 +9,17 @@
 pub mod kept;
 mod sums;
 
+use crate::{
+    Verdict,
+    checks::requests,
+    measurements::{
+        crashes, ended_early, ended_processes::EndedByItself, fault_effect::FaultJudged, modes,
+    },
+    verdict::PartsJudged,
+};
 use checker::Validity;
 use evidence::{header::Ask, records::ending::EndedEarly};
 use histories::fault::field::EarlyEnd;
-use crate::{Verdict, checks::requests, measurements::{crashes, ended_processes::EndedByItself, fault_effect::FaultJudged, modes, ended_early}, verdict::PartsJudged};
 
 /// The number of exits kept from parts, and of findings that repeat an earlier one.
 const REASONS_MAX: usize = 100;

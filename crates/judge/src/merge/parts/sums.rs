@@ -1,11 +1,15 @@
 //! Adds the findings and reports of one part to those of a long run.
 
 use super::{FAULTS_MAX, REASONS_MAX};
+use crate::{
+    Verdict,
+    measurements::region_service::{DETOUR_NS, Gap, RegionService},
+    verdict::service::worst_gap,
+};
+use evidence::records::observers::ObserverReport;
 use findings::Finding;
 use liveness::Liveness;
 use std::collections::BTreeMap;
-use crate::{Verdict, measurements::region_service::{DETOUR_NS, Gap, RegionService}, verdict::service::worst_gap};
-use evidence::records::observers::ObserverReport;
 
 /// Where a part stands in the whole run.
 #[derive(Debug, Clone, Copy)]

@@ -15,10 +15,10 @@ use crate::{
     excuses::{Operations, known},
 };
 use checker::{Budget, HistoryVerdict, Options};
-use findings::{Finding, Kind};
-use std::{collections::BTreeMap, path::Path};
 use evidence::Header;
+use findings::{Finding, Kind};
 use histories::{Event, EventRef, Process, What};
+use std::{collections::BTreeMap, path::Path};
 
 /// Timestamps, exits and the change feed are recorded with some delay, and can explain a finding.
 const CONFIRMED_AFTER_NS: u64 = 3_000_000_000;

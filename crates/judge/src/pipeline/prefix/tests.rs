@@ -67,7 +67,10 @@ fn an_episode_stops_the_run_unless_its_bug_is_known_in_that_version() {
 
 #[test]
 fn a_stop_without_a_failure_is_unknown() {
-    let run = Run::new(json!({}), &[&traffic(), &nemesis(2, "failing-fast", json!({ "reason": "slow" }))]);
+    let run = Run::new(
+        json!({}),
+        &[&traffic(), &nemesis(2, "failing-fast", json!({ "reason": "slow" }))],
+    );
     assert_eq!(run.assess().result(), RunVerdict::Unknown);
 }
 

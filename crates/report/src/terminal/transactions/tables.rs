@@ -4,10 +4,12 @@
 
 use crate::terminal::figures::counted;
 use checker::split_tag;
-use histories::Mode;
-use text::words::listed;
 use evidence::records::mvcc::{ColumnFamily, Ts};
-use judge::measurements::transaction_evidence::{Excerpt, ExcerptRow, Involved, TransactionOutcome};
+use histories::Mode;
+use judge::measurements::transaction_evidence::{
+    Excerpt, ExcerptRow, Involved, TransactionOutcome,
+};
+use text::words::listed;
 
 /// The columns of [`transaction`].
 pub const TRANSACTION_COLUMNS: [&str; 5] =

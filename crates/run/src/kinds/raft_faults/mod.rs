@@ -22,6 +22,10 @@ use crate::{
     workers::Workers,
 };
 use abandoned::{Peers, REMOVED_WITHIN, Replica};
+use evidence::{
+    Record,
+    records::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RaftFaultsReport},
+};
 use futures::future::{BoxFuture, join_all};
 use holds::Holds;
 use nemesis::{Cluster, Observer, Pool, awake::Instant};
@@ -36,7 +40,6 @@ use std::{
 use suspects::Suspects;
 use targets::under_test::UnderTest;
 use tokio::{sync::watch, time::sleep};
-use evidence::{records::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, RaftFaultsReport}, Record};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// PD's default would allow a few changes of membership a minute.

@@ -2,11 +2,12 @@
 
 use super::{Shared, holds::Hold};
 use crate::{
-    observers::{inspection, replica_comparison},
+    observers::{inspection, replica_comparison, replica_scans},
     testbeds::raft::Cast,
     workers::Workers,
 };
 use client::DirectClient;
+use evidence::records::{observers::ObserverFindingKind, raft_episode::RaftEpisode};
 use futures::future::{join_all, join3};
 use histories::{FaultEvent, FaultStep, Key, fault::field, jsonl::Text};
 use nemesis::{Cluster, awake::Instant};
@@ -17,7 +18,6 @@ use tokio::{
     time::{sleep, timeout},
 };
 use workload::Workload;
-use evidence::records::{raft_episode::RaftEpisode, observers::ObserverFindingKind};
 
 const AWAIT_MAX: Duration = Duration::from_secs(2);
 /// The number of passes of a failpoint that one step delays, so that a hot path stays usable.
@@ -246,7 +246,7 @@ impl<'a> Range<'a> {
 
     /// Reads `[start, end)` once from every replica. The error says why one did not respond.
     async fn replicas_agree(&self, mut start: Key, end: &Key) -> Result<bool, String> {
-        let scan = inspection::scans(self.shared.session.stage, end.clone());
+        let scan = replica_scans::scans(self.shared.session.stage, end.clone());
         while start < *end {
             let round =
                 self.client.scan_replicas_locally(scan(start)).await.map_err(|it| it.message)?;

@@ -1,10 +1,10 @@
 //! The recent episodes of each range, which are saved as a plan when something fails.
 
 use crate::stage::session::save_finding;
+use evidence::records::{observers::ObserverFinding, raft_episode::described};
 use plan::{Plan, episodes::raft::RaftStep};
 use run_directory::RunDirectory;
 use std::collections::{BTreeMap, VecDeque};
-use evidence::records::{raft_episode::described, observers::ObserverFinding};
 
 /// A failure can show an episode later than its cause.
 const REMEMBERED: usize = 2;

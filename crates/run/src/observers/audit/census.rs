@@ -8,6 +8,7 @@ use client::{
     DirectClient, PdHttp,
     pd_http::{Epoch, PdRegion, PdStore},
 };
+use evidence::records::audit::{Discrepancy, Flaw};
 use futures::{
     FutureExt, StreamExt, TryStreamExt,
     future::{BoxFuture, try_join_all},
@@ -15,7 +16,6 @@ use futures::{
 };
 use reqwest::StatusCode;
 use std::collections::{BTreeMap, BTreeSet};
-use evidence::records::audit::{Discrepancy, Flaw};
 
 pub(super) struct Census<'a> {
     pd: &'a PdHttp,

@@ -4,6 +4,7 @@
 //! TiKV's metric also counts the snapshots that a removed peer cancels.
 
 use super::snapshot_log::SnapshotLog;
+use evidence::records::audit::FailedSnapshot;
 use std::{
     fs::File,
     io::{self, BufRead, BufReader, Seek, SeekFrom},
@@ -11,7 +12,6 @@ use std::{
 };
 use targets::under_test::UnderTest;
 use tokio::task::JoinError;
-use evidence::records::audit::FailedSnapshot;
 
 /// The part of a store's log that follows the beginning of the run.
 #[derive(Debug, Clone)]

@@ -8,6 +8,7 @@ use super::{
     polling::{Failure, RECORDED_MAX, REQUESTS_AT_ONCE},
 };
 use client::{RawKv, RequestOutcome};
+use evidence::records::audit::{Change, Seen};
 use futures::future::try_join_all;
 use histories::{
     Answer, Isolation, Key, Mode, Operation, Scan, Step, Transaction, Value, jsonl::Text,
@@ -19,7 +20,6 @@ use std::{
 };
 use tokio::time::{sleep, timeout};
 use workload::Workload;
-use evidence::records::audit::{Change, Seen};
 
 /// The most keys of each kind on each side of the round's own.
 const KEYS_MAX: u32 = 1_000;

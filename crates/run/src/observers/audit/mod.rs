@@ -16,22 +16,20 @@ mod scheduling;
 mod snapshot_log;
 mod watermark;
 
-use super::Observer;
-use crate::{
-    interrupt::Urgency,
-    observers::liveness::Monitor,
-    stage::{header::is_audited, session::Session},
-};
+use super::observer::Observer;
+use crate::{interrupt::Urgency, observers::liveness::Monitor, stage::session::Session};
 use census::{Census, live_stores};
 use clients::Clients;
 use damage::LogTail;
 use earlier_data::EarlierData;
+use evidence::records::audit::{AuditRecord, Part, Report, Seen, Timers};
 use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
 };
 use parking_lot::Mutex;
 use placement::Placement;
+use plan::Plan;
 use polling::{Failure, Polled, poll};
 use rand::{SeedableRng, seq::SliceRandom};
 use scheduling::{Eviction, Exercise, Repair};
@@ -44,7 +42,6 @@ use tokio::{
     time::{sleep, timeout},
 };
 use watermark::Watermark;
-use evidence::records::audit::{Part, AuditRecord, Report, Seen, Timers};
 
 /// The time for the audit of an ordinary run, and for that of a round after a signal.
 const BRIEF: Duration = Duration::from_secs(3);
@@ -296,4 +293,24 @@ impl Observer<'_> for Audit<'_> {
     fn left_behind(&self) -> Vec<String> {
         self.left_behind.lock().clone()
     }
+}
+
+/// Returns true if a run of this plan ends with an audit. Only a round promises its results.
+pub(crate) fn is_audited(plan: &Plan) -> bool {
+    plan.config.target.capabilities().controls_tikv()
+        && plan.traits().runs_workload()
+        && !plan.execution.is_brief
+}
+
+/// Returns true if a run of this plan has to record the results of an audit.
+pub(super) fn is_promised(plan: &Plan) -> bool {
+    is_audited(plan) && plan.is_round() || gives_orders(plan)
+}
+
+/// Returns true for a search of administration that gives orders, and so promises their audit.
+fn gives_orders(plan: &Plan) -> bool {
+    plan.traits().own_workload == plan::kind::ADMIN.own_workload
+        && !(plan.traits().lists_episodes)(plan)
+        && plan.config.cluster.stores > 1
+        && u128::from(plan.config.time_ms) >= episodes::admin::ORDERS_FROM.as_millis()
 }

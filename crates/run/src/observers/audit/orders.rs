@@ -6,6 +6,7 @@ use super::polling::{Failure, Look, Polled, poll};
 use crate::{observers::liveness::with_starvation, recording::Recording};
 use client::{PdHttp, pd_http::PdRegion};
 use episodes::admin::{NotGiven, Order, OrderedStores};
+use evidence::records::audit::{AuditRecord, Discrepancy, Flaw, Part, Report, Seen, Timers};
 use futures::{FutureExt, future::BoxFuture};
 use plan::Plan;
 use std::{
@@ -17,7 +18,6 @@ use std::{
 };
 use targets::under_test::UnderTest;
 use tokio::time::sleep;
-use evidence::records::audit::{Discrepancy, Flaw, Part, AuditRecord, Report, Seen, Timers};
 
 const STOP_POLLED_EVERY: Duration = Duration::from_millis(200);
 

@@ -5,10 +5,10 @@
 
 use super::polling::{Failure, Look, Polled};
 use client::{PdHttp, pd_http::PdRegion};
+use evidence::records::audit::{Discrepancy, Flaw};
 use futures::{FutureExt, future::BoxFuture};
 use std::collections::BTreeSet;
 use targets::observe::health::{gap, missing_of};
-use evidence::records::audit::{Discrepancy, Flaw};
 
 pub(super) struct Placement<'a>(pub &'a PdHttp);
 

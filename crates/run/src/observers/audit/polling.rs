@@ -3,11 +3,11 @@
 //! PD may balance for ever, so the whole cluster need not be at rest at one moment. A region or
 //! store is done as soon as one poll finds nothing wrong with it.
 
+use evidence::records::audit::{Discrepancy, Flaw, Lasting, Seen, Timers};
 use futures::future::BoxFuture;
 use nemesis::awake::Instant;
 use std::{cmp::Reverse, error::Error, time::Duration};
 use tokio::time::{sleep, timeout};
-use evidence::records::audit::{Discrepancy, Flaw, Lasting, Seen, Timers};
 
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(2);

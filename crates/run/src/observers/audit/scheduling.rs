@@ -5,11 +5,11 @@ use client::{
     PdHttp, PdHttpError,
     pd_http::{PdPeer, PdRegion},
 };
+use evidence::records::audit::{Discrepancy, Flaw};
 use futures::{FutureExt, future::BoxFuture};
 use std::time::Duration;
 use targets::observe::health::missing_of;
 use tokio::time::sleep;
-use evidence::records::audit::{Discrepancy, Flaw};
 
 const UNDO_TRIES: u32 = 10;
 const UNDO_EVERY: Duration = Duration::from_secs(1);

@@ -1,9 +1,9 @@
 //! Follows the snapshots in one store's log: which failed, and what else tells their known bugs from
 //! new ones. It knows no files, and decides nothing.
 
+use evidence::records::audit::FailedSnapshot;
 use explain::timeline::Line;
 use std::collections::BTreeMap;
-use evidence::records::audit::FailedSnapshot;
 
 const ROTATION: &str = "encryption: rotate data key.";
 const RECEIVED: &str = "saving all snapshot files";

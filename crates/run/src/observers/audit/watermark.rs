@@ -14,6 +14,7 @@ use client::{
     direct::mvcc::{MvccInfo, Op, is_unsupported},
     pd_http::PdRegion,
 };
+use evidence::records::audit::{Discrepancy, Flaw};
 use futures::{
     FutureExt,
     future::{BoxFuture, try_join_all},
@@ -22,7 +23,6 @@ use nemesis::awake::Instant;
 use plan::config::WorkloadConfig;
 use std::time::Duration;
 use transactions::TransactionOption::{AsyncCommit, OnePc};
-use evidence::records::audit::{Discrepancy, Flaw};
 
 const DIAGNOSE_AFTER: Duration = Duration::from_secs(3);
 const MVCC_WITHIN: Duration = Duration::from_secs(5);

@@ -1,7 +1,7 @@
 //! The liveness checks of a real run.
 
 use super::{Monitor, required_checks};
-use crate::{observers::Observer, stage::session::Session};
+use crate::{observers::observer::Observer, stage::session::Session};
 use ::liveness::{Eviction, ServiceBounds};
 use futures::{FutureExt, future::BoxFuture};
 use std::{convert::Infallible, sync::Arc};

@@ -7,12 +7,14 @@
 mod silence;
 mod source;
 
+use super::observer::Observer;
 use crate::{
     recording::Recording,
     stage::{ClusterUnderTest, Stage},
 };
 use ::liveness::{Check, Timing};
 use cluster::simulation::Simulation;
+use evidence::records::membership::{MembershipRecord, is_part};
 use futures::{
     FutureExt,
     future::{BoxFuture, join, join_all, join3, pending},
@@ -29,7 +31,6 @@ use std::{
     time::Duration,
 };
 use tokio::time::sleep;
-use evidence::records::membership::{is_part, MembershipRecord};
 
 /// The time between two looks at PD. It grows with the regions, each of which costs a request.
 const REPORT_EVERY: Duration = Duration::from_millis(400);
@@ -55,6 +56,12 @@ pub(crate) fn are_needed(plan: &plan::Plan) -> bool {
     plan.scenario().is_some()
         || plan
             .has_fault(|it| it.voters_lost() != VotersLost::None || it.family() == Family::Network)
+}
+
+impl Observer<'_> for Arc<Memberships> {
+    fn background(&self) -> BoxFuture<'_, Infallible> {
+        self.watch().boxed()
+    }
 }
 
 impl Memberships {
@@ -216,8 +223,7 @@ impl Memberships {
         let is_current = self.source.is_current(&seen).await;
         if is_current {
             let Membership { version, conf_ver, .. } = seen.report.members;
-            self.recording
-                .note(&MembershipRecord::Confirmed { region, version, conf_ver, at_ns });
+            self.recording.note(&MembershipRecord::Confirmed { region, version, conf_ver, at_ns });
         }
         is_current
     }

@@ -3,6 +3,7 @@
 use super::{servers::Cluster, tally::Tally};
 use crate::recording::{Client, Recording};
 use client::{Cause, ClientError, Reply, RequestOutcome};
+use evidence::records::observers::{PathEnd, Restore};
 use histories::{Answer, Committed, Operation, Seen, jsonl::Text};
 use nemesis::awake::Instant;
 use proto::read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
@@ -14,7 +15,6 @@ use std::{
     time::Duration,
 };
 use tokio::sync::watch;
-use evidence::records::observers::{Restore, PathEnd};
 
 /// It rests for twice the time of its last read, within these bounds.
 const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));

@@ -13,7 +13,7 @@ use self::{
     servers::Cluster,
     tally::{Tally, report},
 };
-use super::{Client, Observer};
+use super::observer::{Client, Observer};
 use crate::{
     RunError,
     observers::liveness::Monitor,
@@ -21,6 +21,10 @@ use crate::{
     stage::{session::Session, transaction_features::support},
 };
 use ::liveness::Check;
+use evidence::{
+    Record,
+    records::observers::{PathEnd, PathReport, ReadPathsReport},
+};
 use futures::{
     FutureExt, TryFutureExt,
     future::{BoxFuture, try_join_all},
@@ -41,7 +45,6 @@ use tokio::{
     task::spawn_blocking,
 };
 use transactions::Feature;
-use evidence::{records::observers::{PathEnd, PathReport, ReadPathsReport}, Record};
 
 /// TiKV pauses a log backup after retrying a region for about five minutes.
 const LOG_RETRIES_MS: u64 = 240_000;

@@ -1,9 +1,11 @@
 //! What the client of each read path did, and the report that the history gets.
 
+use evidence::records::observers::{
+    ObserverFinding, ObserverFindingKind, ObserverReport, PathEnd, PathReport,
+};
 use histories::ClientId;
 use proto::read_paths::{Error, ReadPath};
 use std::collections::BTreeSet;
-use evidence::records::observers::{ObserverFinding, ObserverFindingKind, ObserverReport, PathEnd, PathReport};
 
 /// What one client did.
 pub(super) struct Tally {

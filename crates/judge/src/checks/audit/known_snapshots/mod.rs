@@ -5,8 +5,8 @@
 //! - `failed-snapshot-keeps-peer`: a peer waits for its failed snapshot until its store restarts, and
 //!   so never learns of its removal.
 
-use findings::{Finding, Kind};
 use evidence::records::audit::{Discrepancy, FailedSnapshot, Flaw};
+use findings::{Finding, Kind};
 
 /// A store checks a file's size first, so this error means that only its contents differ.
 const WRONG_CONTENTS: &str = "invalid checksum";

@@ -3,10 +3,10 @@
 //! A restarted store is busy until each of its peers has heard from a leader, for up to five minutes.
 //! A learner that missed its removal never does. The audit's census shows such a peer.
 
-use findings::Kind;
-use liveness::Check;
 use crate::Verdict;
 use evidence::named::Named;
+use findings::Kind;
+use liveness::Check;
 
 pub(crate) fn trace(verdict: &mut Verdict) {
     let Some(audit) = &verdict.audit else { return };

@@ -19,10 +19,10 @@ mod calls;
 
 use calls::{Call, Place, calls};
 use checker::{Collector, Options, Validity};
+use evidence::outages::Outages;
 use findings::Kind;
 use histories::{Event, Operation, Process};
 use std::collections::BTreeMap;
-use evidence::outages::Outages;
 
 /// A slower read is not explained.
 const READ_NS_MAX: u64 = 2_000_000_000;

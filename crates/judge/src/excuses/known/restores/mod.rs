@@ -9,11 +9,11 @@
 //! that it explains.
 
 use super::gets::{self, Version, calls, missed, versions};
-use checker::{Options, Validity};
-use std::collections::BTreeMap;
 use crate::measurements::transactions::PromiseFinder;
+use checker::{Options, Validity};
 use evidence::{Header, Record, records::observers::Restore};
 use histories::{Event, Key, Process, Value, What, jsonl::Text};
+use std::collections::BTreeMap;
 
 const GC_FENCE: &str = "restored-gc-fence";
 const EARLY_CHECKPOINT: &str = "early-log-checkpoint";
@@ -26,38 +26,40 @@ pub(crate) struct Explained {
     pub rest: Validity,
 }
 
-    /// Returns the bug that explains a row with this value, and its evidence.
-    fn explain(
-        restore: &Restore,
-        key: &Key,
-        value: Option<&Value>,
-        versions: &[Version<'_>],
-    ) -> Option<(&'static str, String)> {
-        let of_key = |signs: &[(Text, u64)]| {
-            signs.iter().find(|(signed, _)| signed.0 == *key).map(|(_, ts)| *ts)
-        };
-        let sentence = |sign: String| {
-            format!("client {} restored {} at {}, {sign}", restore.client, Text(key.clone()), restore.ts)
-        };
-        if let Some(fence) = of_key(&restore.gc_fences)
-            && value.is_none()
-            && is_next_version(versions, restore.ts, fence)
-        {
-            return Some((
-                GC_FENCE,
-                sentence(format!("with a GC fence at its next version, {fence}")),
-            ));
-        }
-        let start_ts = of_key(&restore.flushed_locks).filter(|start_ts| *start_ts < restore.ts)?;
-        let is_of_lock = match missed(versions, restore.ts, value)? {
-            [only] => only.committed.is_none_or(|committed| committed.start_ts == Some(start_ts)),
-            // Only the transaction's other rows may show that it has committed.
-            [] => has_unknown_write(versions),
-            _ => false,
-        };
-        let sign = format!("while the pipelined transaction {start_ts} still locked it");
-        is_of_lock.then(|| (EARLY_CHECKPOINT, sentence(sign)))
+/// Returns the bug that explains a row with this value, and its evidence.
+fn explain(
+    restore: &Restore,
+    key: &Key,
+    value: Option<&Value>,
+    versions: &[Version<'_>],
+) -> Option<(&'static str, String)> {
+    let of_key = |signs: &[(Text, u64)]| {
+        signs.iter().find(|(signed, _)| signed.0 == *key).map(|(_, ts)| *ts)
+    };
+    let sentence = |sign: String| {
+        format!(
+            "client {} restored {} at {}, {sign}",
+            restore.client,
+            Text(key.clone()),
+            restore.ts
+        )
+    };
+    if let Some(fence) = of_key(&restore.gc_fences)
+        && value.is_none()
+        && is_next_version(versions, restore.ts, fence)
+    {
+        return Some((GC_FENCE, sentence(format!("with a GC fence at its next version, {fence}"))));
     }
+    let start_ts = of_key(&restore.flushed_locks).filter(|start_ts| *start_ts < restore.ts)?;
+    let is_of_lock = match missed(versions, restore.ts, value)? {
+        [only] => only.committed.is_none_or(|committed| committed.start_ts == Some(start_ts)),
+        // Only the transaction's other rows may show that it has committed.
+        [] => has_unknown_write(versions),
+        _ => false,
+    };
+    let sign = format!("while the pipelined transaction {start_ts} still locked it");
+    is_of_lock.then(|| (EARLY_CHECKPOINT, sentence(sign)))
+}
 
 /// Returns true for the events of a [`Restore`].
 pub(crate) fn is_restore(event: &Event) -> bool {
@@ -70,7 +72,8 @@ pub(crate) fn check_rest(
     header: &Header,
     options: &Options,
 ) -> Option<Explained> {
-    let restores = events.iter().filter_map(|event| evidence::read::<Restore>(event.borrowed()).ok()?);
+    let restores =
+        events.iter().filter_map(|event| evidence::read::<Restore>(event.borrowed()).ok()?);
     let restores: BTreeMap<_, _> =
         restores.map(|restore| ((Process::Client(restore.client), restore.ts), restore)).collect();
     let calls = calls(&events);

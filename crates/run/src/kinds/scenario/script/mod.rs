@@ -12,6 +12,7 @@ mod healing;
 use super::throughput::ThroughputProbe;
 use crate::{recording::Recording, workers::counting};
 use client::RawKv;
+use evidence::records::key_counts::KeyCounts;
 use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, WindowNs},
@@ -23,7 +24,6 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use text::progress::Progress;
 use tokio::sync::watch;
-use evidence::records::key_counts::KeyCounts;
 
 /// The time between two questions to PD.
 const POLL: Duration = Duration::from_millis(100);
