@@ -7,8 +7,9 @@
 //! - A [`Record`] is one piece of evidence, stored as a pair of nemesis events. [`records`] has them
 //!   all, and [`read`] finds them in a history.
 //! - [`migrate`] converts what earlier releases wrote. [`read`] and [`Header::read`] call it.
-//! - [`outages`] and [`known_bugs`] have the rules on which a run and its checks must agree.
+//! - [`outages`], [`audit_limits`] and [`known_bugs`] have the rules that a run and its checks share.
 
+pub mod audit_limits;
 pub mod header;
 pub mod known_bugs;
 pub mod migrate;

@@ -3,15 +3,8 @@
 //! Each demands only what the history's header announces. If the successes are few because the
 //! attempts failed, `client` finds that, and these findings are dismissed.
 
-use crate::{
-    checks::{
-        check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous},
-        interleavings::lacks_operations,
-    },
-    excuses::{Claim, Premise},
-    measurements::traffic::OutcomeCounts,
-};
 use histories::fault::ModeEffect;
+use crate::{checks::check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous}, excuses::{Claim, Premise}, measurements::traffic::OutcomeCounts};
 
 /// A run with fewer successes per client than this tested nothing.
 const OK_PER_CLIENT_MIN: u64 = 10;
@@ -62,7 +55,7 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
         if traffic.ok_of(&["put", "cas", "batch-put", TRANSACTION]) == 0 {
             reasons.push("nothing was written".into());
         }
-    } else if let (0, Some(skipped)) = (ok, crate::input::left_out(header)) {
+    } else if let (0, Some(skipped)) = (ok, header.left_out.get()) {
         reasons.push(format!("no successful operation is left after skipping {skipped}"));
     } else if traffic.total() == OutcomeCounts::default() {
         reasons.push("the history has no operations".into());

@@ -1,6 +1,6 @@
 //! What the importer had to assume about a history, and what follows from that for its verdict.
 
-use crate::{Verdict, evidence::counterexamples, input::left_out};
+use crate::{Verdict, evidence::counterexamples};
 use checker::{Counterexample, HistoryVerdict, Validity};
 use evidence::Header;
 use histories::{

@@ -7,12 +7,9 @@
 //! - A failed snapshot is a finding in any run.
 
 pub(crate) mod known_snapshots;
-mod limits;
 mod snapshots;
 #[cfg(test)]
 pub(crate) mod tests;
-
-pub use limits::Limit;
 
 use crate::{
     Verdict,
@@ -23,14 +20,11 @@ use crate::{
     excuses::{Claim, Premise},
     verdict::Audit,
 };
-use evidence::{
-    Header, Promise, Record, quoted,
-    records::audit::{AuditRecord, Change, Flaw, Lasting, NAME, Part, Report, Seen, Timers},
-};
 use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
 use histories::{EventRef, WhatRef};
 use snapshots::Snapshots;
 use text::words::seconds;
+use evidence::{Header, Promise, Record, quoted, records::audit::{AuditRecord, Change, Flaw, Lasting, NAME, Part, Report, Seen, Timers}, audit_limits::Limit};
 
 const NS_PER_MS: u64 = 1_000_000;
 

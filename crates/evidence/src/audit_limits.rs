@@ -1,7 +1,7 @@
-//! How long each flaw may last, and whether TiKV guarantees that it ends. The observer polls for
+//! How long each of the audit's flaws may last, and whether TiKV guarantees that it ends. The observer polls for
 //! exactly as long as the check needs.
 
-use evidence::records::audit::{Flaw, Lasting, Timers};
+use crate::records::audit::{Flaw, Lasting, Timers};
 use liveness::{Bound, Check};
 use text::words::seconds;
 
@@ -20,8 +20,9 @@ pub struct Limit {
 }
 
 impl Limit {
-    pub(super) fn is_violated_by(&self, it: &Lasting) -> bool {
-        self.is_guaranteed && it.lasted_ms > self.bound.ms
+    /// Returns true if a discrepancy has outlasted a limit that TiKV guarantees.
+    pub fn is_violated_by(&self, lasting: &Lasting) -> bool {
+        self.is_guaranteed && lasting.lasted_ms > self.bound.ms
     }
 }
 
