@@ -51,7 +51,6 @@ impl Check for SuspensionCheck {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::checks::tests::samples::{Run, liveness, nemesis, pause, put, stall, traffic};
     use findings::Kind;
     use serde_json::{Value, json};

@@ -3,8 +3,12 @@
 //! Each demands only what the history's header announces. If the successes are few because the
 //! attempts failed, `client` finds that, and these findings are dismissed.
 
+use crate::{
+    checks::check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous},
+    excuses::{Claim, Premise},
+    measurements::traffic::OutcomeCounts,
+};
 use histories::fault::ModeEffect;
-use crate::{checks::check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous}, excuses::{Claim, Premise}, measurements::traffic::OutcomeCounts};
 
 /// A run with fewer successes per client than this tested nothing.
 const OK_PER_CLIENT_MIN: u64 = 10;

@@ -45,7 +45,6 @@ impl DriftFinder {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
 
     #[test]

@@ -20,11 +20,16 @@ use crate::{
     excuses::{Claim, Premise},
     verdict::Audit,
 };
+use evidence::{
+    Header, Promise, Record,
+    audit_limits::Limit,
+    quoted,
+    records::audit::{AuditRecord, Change, Flaw, Lasting, NAME, Part, Report, Seen, Timers},
+};
 use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
 use histories::{EventRef, WhatRef};
 use snapshots::Snapshots;
 use text::words::seconds;
-use evidence::{Header, Promise, Record, quoted, records::audit::{AuditRecord, Change, Flaw, Lasting, NAME, Part, Report, Seen, Timers}, audit_limits::Limit};
 
 const NS_PER_MS: u64 = 1_000_000;
 

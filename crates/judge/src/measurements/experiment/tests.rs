@@ -1,7 +1,7 @@
 //! Tests of experiments: their events, and the findings from them.
 
 use super::*;
-use evidence::Header;
+use evidence::{Header, Record, records::tester::Suspension};
 use histories::{Answer, Event, Operation, Outcome, Process, What};
 use serde_json::{Value, json};
 
@@ -251,7 +251,7 @@ fn a_count_that_is_not_one_more_is_not_good() {
 /// Replaces the operations of a period by a suspension of the tester.
 fn suspended(mut events: Vec<Event>, from_ms: u64, to_ms: u64) -> Vec<Event> {
     events.retain(|it| !(from_ms * MS..to_ms * MS).contains(&it.time_ns));
-    let suspension = crate::checks::suspensions::events(from_ms * MS);
+    let suspension = Suspension { begin_ns: from_ms * MS }.events();
     events.extend(suspension.map(|it| event(to_ms, Process::Nemesis, it)));
     events
 }
