@@ -40,8 +40,14 @@ fn with_todays_fields(mut record: Map<String, Value>) -> Map<String, Value> {
 }
 
 impl SeedRecord {
+    /// Returns a record for each run, also if its release only counted them.
+    pub(super) fn all_records(&self) -> Vec<Record> {
+        let recorded = self.records.iter().map(|record| record.runs).fold(0, u64::saturating_add);
+        if recorded == self.runs() { self.records.clone() } else { self.of_numbers() }
+    }
+
     /// Returns records for a file that has only numbers. It tolerated any run without a verdict.
-    pub(super) fn of_numbers(&self) -> Vec<Record> {
+    fn of_numbers(&self) -> Vec<Record> {
         let many = |runs, outcome| Record { runs, outcome, ..Record::default() };
         let failed = |FailedSeed { seed, what, is_invalid, run }| {
             let mut record = Record {

@@ -170,10 +170,8 @@ impl SeedRecord {
         run.iter().skip(above).collect()
     }
 
-    /// Returns the stored ledger, or else one with the numbers of an earlier release.
+    /// Returns the stored ledger, with the paths of its runs on this machine.
     pub(crate) fn ledger(&self) -> Ledger {
-        let recorded = self.records.iter().map(|it| it.runs).fold(0, u64::saturating_add);
-        let all = if recorded == self.runs() { self.records.clone() } else { self.of_numbers() };
         let placed = |mut record: Record| {
             let run = self.runs_dir.join(record.run.unwrap_or_default());
             for bug in &mut record.findings {
@@ -181,7 +179,7 @@ impl SeedRecord {
             }
             Record { run: Some(run), ..record }
         };
-        all.into_iter().map(placed).collect()
+        self.all_records().into_iter().map(placed).collect()
     }
 
     pub(crate) fn scope(&self) -> Scope {
