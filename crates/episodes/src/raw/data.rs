@@ -12,6 +12,7 @@ const ENDINGS: [&[u8]; 4] = [b"", b"\0", b"\0\0", b"\xff"];
 const NUMBER_BYTES: usize = 6;
 const ID_BYTES: usize = 4;
 const OFFSETS: usize = 1 << 20;
+const REPLACED_BYTES: &[u8] = b"replaced in its own batch";
 
 /// Values are slices of these bytes, so that they cost one copy and do not compress.
 static NOISE: LazyLock<Vec<u8>> = LazyLock::new(|| {
@@ -95,6 +96,9 @@ pub struct Value {
 }
 
 impl Value {
+    /// The first of the two values that a batch gives a repeated key. No read may return it.
+    pub const REPLACED: Self = Self { id: Some(u32::MAX), bytes: REPLACED_BYTES.len() as u32 };
+
     /// The value that a write gives its keys.
     pub fn new(id: u32, bytes: u32) -> Self {
         let id = if (bytes as usize) < ID_BYTES { id % (1 << (8 * bytes)) } else { id };
@@ -103,6 +107,9 @@ impl Value {
 
     /// Recognises what a store returned for a key.
     pub fn of(key: u32, bytes: &[u8]) -> Self {
+        if bytes == REPLACED_BYTES {
+            return Self::REPLACED;
+        }
         let ((head, rest), mut id) = (bytes.split_at(bytes.len().min(ID_BYTES)), [0; ID_BYTES]);
         id[..head.len()].copy_from_slice(head);
         let id = u32::from_le_bytes(id);
@@ -111,6 +118,9 @@ impl Value {
 
     /// Its bytes, which differ from key to key.
     pub fn bytes_for(self, key: u32) -> Vec<u8> {
+        if self == Self::REPLACED {
+            return REPLACED_BYTES.into();
+        }
         let (id, length) = (self.id.unwrap_or_default(), (self.bytes as usize).min(OFFSETS));
         let mut bytes = Vec::with_capacity(length);
         bytes.extend_from_slice(&id.to_le_bytes()[..length.min(ID_BYTES)]);

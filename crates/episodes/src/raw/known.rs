@@ -4,7 +4,7 @@
 //! the read can then see. It explains a response only if one of those gives exactly that response.
 
 use super::{
-    Call, Cf, Flag, Format, Response, Sequence, Setting, Setup, Step, Trace, Verb,
+    Call, Cf, Flag, Format, Response, Sequence, Setting, Setup, Step, Trace, Value, Verb,
     check::{Symptom, Violation, seen_by, written_keys},
     library_bugs,
     model::{Model, Seen, Version},
@@ -102,7 +102,9 @@ pub(super) fn cause(model: &Model<'_>, violation: &Violation) -> Option<&'static
         (None, Response::Checksum(sum)) => has_possible_count(model, read, sum.pairs, *exposed),
         _ => false,
     };
-    let is_torn = violation.symptom == Symptom::TornBatch && is_torn_by_ingestion(model, read);
+    let sees_part_of_batch = violation.symptom == Symptom::TornBatch
+        || matches!(violation.key, Some((_, Seen::Value(Value::REPLACED))));
+    let is_torn = sees_part_of_batch && is_torn_by_ingestion(model, read);
     WRONG_VERSIONS.iter().find(explains).map(|it| it.0).or(is_torn.then_some("ingest-tears-batch"))
 }
 
@@ -113,10 +115,16 @@ fn is_torn_by_ingestion(model: &Model<'_>, read: &Call) -> bool {
         let (start, end) = (batch.time_us.start, batch.end_us().min(read.end_us()));
         let ingestions =
             model.trace.ingestions_us.iter().filter(|it| it.start <= end && start <= it.end);
-        let mut first = batch.arguments(model.sequence).batch_of(&batch.keys);
+        let step = batch.arguments(model.sequence);
+        let mut first = step.batch_of(&batch.keys);
         first.truncate(ingestions.count());
         // The read's snapshot lies within this batch, so it has every earlier write and no later one.
         all_seen.iter().all(|&(key, seen)| {
+            if seen == Seen::Value(Value::REPLACED) {
+                return batch.verb == Verb::BatchPut
+                    && step.has(Flag::Repeat)
+                    && first.first() == Some(&key);
+            }
             let all = model.until(read, key);
             let earlier =
                 all.partition_point(|it| it.write.is_none_or(|it| it.time_us.start < start));

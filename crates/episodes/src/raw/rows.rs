@@ -181,6 +181,7 @@ fn span(letter: char, first: u32, last: u32) -> String {
 fn value(it: Value) -> String {
     match it.id {
         _ if it.bytes == 0 => "the empty value".into(),
+        _ if it == Value::REPLACED => "a value that its own batch replaces".into(),
         Some(id) => format!("v{id}"),
         None => format!("{} unknown bytes", it.bytes),
     }

@@ -11,7 +11,7 @@ fn recorded() -> Vec<(String, RawFinding)> {
         (name, finding)
     };
     let all: Vec<_> = files.expect("a directory").flatten().map(read).collect();
-    assert_eq!(all.len(), 19);
+    assert_eq!(all.len(), 20);
     all
 }
 

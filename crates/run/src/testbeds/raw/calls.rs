@@ -84,7 +84,7 @@ impl Client<'_> {
                 };
                 let mut pairs: Vec<_> = batch.iter().map(pair).collect();
                 if step.has(Flag::Repeat) {
-                    pairs[0].value = b"replaced in its own batch".into();
+                    pairs[0].value = Value::REPLACED.bytes_for(batch[0]);
                 }
                 let ttls = match step.ttl {
                     _ if step.has(Flag::EachTtl) => {
