@@ -183,7 +183,7 @@ impl Outages {
                 // On other hosts, a new process escapes a partition until its rules are renewed.
                 let restarts = step.step == FaultStep::Start;
                 self.end(at_ns, |outage| {
-                    let mut ids = stores.iter().map(|store| store.id.or(store.older_id));
+                    let mut ids = stores.iter().map(|store| store.id);
                     (restarts || outage.store().is_some())
                         && (stores.is_empty()
                             || ids.any(|id| id.is_none_or(|id| outage.affects(id))))

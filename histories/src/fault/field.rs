@@ -237,9 +237,6 @@ pub struct StoreSaid {
     /// The time at which a signal was sent, in nanoseconds since the run's start.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signalled_ns: Option<u64>,
-    /// The id under the name that older histories gave it.
-    #[serde(rename = "store", skip_serializing_if = "Option::is_none")]
-    pub older_id: Option<u64>,
 }
 
 impl StoreSaid {
@@ -250,13 +247,13 @@ impl StoreSaid {
 
     fn read(value: &Json) -> Self {
         Self {
-            id: value["id"].as_u64(),
+            // The earliest histories called it `store`.
+            id: value["id"].as_u64().or(value["store"].as_u64()),
             address: text(&value["address"]),
             pid: value.get("pid").map(|pid| pid.as_u64().and_then(|pid| pid.try_into().ok())),
             role: known(&value["role"]),
             state: known(&value["state"]),
             signalled_ns: value["signalled_ns"].as_u64(),
-            older_id: value["store"].as_u64(),
         }
     }
 }

@@ -79,6 +79,12 @@ fn a_field_of_another_shape_reads_as_absent_and_is_kept() {
 }
 
 #[test]
+fn a_store_has_one_id_under_either_name() {
+    let line = FaultEvent::read("pause", serde_json::json!({ "stores": [{ "store": 2 }] }));
+    assert_eq!(line.stores(), [field::StoreSaid::id(2)]);
+}
+
+#[test]
 fn fields_are_written_in_the_order_in_which_they_were_set() {
     let line = FaultEvent::new(FaultStep::TransferLeader)
         .with(field::REGION, 2)

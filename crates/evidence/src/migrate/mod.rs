@@ -12,7 +12,8 @@
 //! | A report of read paths without their results | Results inferred from the reads | [`PathResults`] |
 //! | No `membership` records | Epochs inferred from the faults' steps | [`InferredMemberships`] |
 //!
-//! The last two need the whole history, so a check passes its events to them.
+//! The last two need the whole history, so a check passes its events to them. A detail that was
+//! simply not recorded needs no conversion: its field is optional.
 
 mod memberships;
 mod read_paths;

@@ -104,7 +104,7 @@ fn state(region: &RegionSeen, leader: Option<u64>, away: &BTreeSet<u64>) -> Regi
         Some(true) if lost == 0 => RegionState::Snapshot,
         _ if !region.learners.is_empty() => RegionState::Members,
         Some(false) => RegionState::Idle,
-        // Earlier versions did not note snapshots.
+        // A sample does not have to say whether a snapshot is awaited.
         Some(true) | None => RegionState::NotKnown,
     }
 }

@@ -32,7 +32,7 @@ pub struct EndedByItself {
     /// The end of the process's log.
     #[serde(rename = "last-words")]
     pub log_tail: String,
-    /// The cause; absent in histories of earlier versions.
+    /// The cause, if the history has one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub diagnosis: Option<ExitDiagnosis>,
 }

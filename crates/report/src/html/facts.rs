@@ -142,7 +142,7 @@ impl Facts {
         for store in step.stores() {
             let at_ns = store.signalled_ns.or(begun_ns).unwrap_or(confirmed_ns);
             let at_ns = at_ns.min(confirmed_ns);
-            if let (Some(state), Some(store)) = (store.state, store.id.or(store.older_id)) {
+            if let (Some(state), Some(store)) = (store.state, store.id) {
                 self.processes.push(ProcessChange { at_ns, confirmed_ns, store, state });
             }
         }

@@ -91,7 +91,7 @@ impl Faults {
                     let is_late = begun.step == FaultStep::DiskError && end_ns != u64::MAX;
                     let at_ns =
                         store.signalled_ns.unwrap_or(if is_late { end_ns } else { begin_ns });
-                    let id = store.id.or(store.older_id);
+                    let id = store.id;
                     if id.is_some() && runs != Some(kind == StepKind::Hurts) {
                         self.facts.push(event(at_ns, id));
                     }
@@ -199,5 +199,5 @@ fn victims_of(begun: &FaultEvent) -> Vec<Option<u64>> {
     if is_elsewhere || stores.is_empty() {
         return vec![None];
     }
-    stores.iter().map(|it| it.id.or(it.older_id)).collect()
+    stores.iter().map(|it| it.id).collect()
 }

@@ -124,7 +124,7 @@ fn worst_total_ns(mut all: Vec<Outage>) -> u64 {
     keys.iter().copied().step_by(keys.len() / KEYS_MAX + 1).map(total_ns).max().unwrap_or(0)
 }
 
-/// Clients and earlier releases record no range, so each of their regions stands for itself.
+/// An outage without a range, such as one that a client saw, stands only for its own region.
 fn range(outage: &Outage) -> [Key; 2] {
     match &outage.range {
         Some(range) => range.clone().map(|it| it.0),
