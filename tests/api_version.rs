@@ -22,7 +22,7 @@ fn both_clients_speak_it_with_single_operations_and_with_transactions() {
             let (code, said) = place.run(&format!("test {SMALL} {flags}"));
             assert_eq!(code, Some(0), "{flags}: {said}");
             if workload.starts_with("ycsb-a") {
-                let counts = place.judgement().key_counts;
+                let counts = place.judgement().reports.key_counts;
                 assert_eq!((counts.before, counts.after), (Some(300), Some(301)), "{said}");
             }
         }

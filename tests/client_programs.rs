@@ -58,7 +58,7 @@ fn a_program_carries_out_every_operation() {
     let place = Place::new();
     let (code, said) = run(&place, &format!("{BINARY} internal-client"), "");
     assert_eq!(code, Some(0), "{said}");
-    let operations = place.judgement().operations.clone();
+    let operations = place.judgement().workload.operations.clone();
     for operation in ["get", "put", "cas", "delete", "scan", "batch-get", "batch-put"] {
         assert!(operations.contains_key(operation), "{operation}: {said}");
     }
@@ -120,7 +120,7 @@ fn a_program_that_exits_is_a_finding_and_leaves_its_operations_unknown() {
     let crash = &judged.findings[0];
     assert_eq!(crash.detail(), Some("client program: exit status: 7"));
     assert!(crash.evidence.iter().any(|line| line.contains("oops")), "{crash:?}");
-    assert!(place.judgement().operations.values().any(|counts| counts.info > 0), "{said}");
+    assert!(place.judgement().workload.operations.values().any(|counts| counts.info > 0), "{said}");
 }
 
 #[test]

@@ -102,7 +102,7 @@ fn a_replay_stops_where_its_run_did_and_leaves_latest_alone() {
     assert_ne!(place.newest(), run);
     assert_eq!(history_lines(&place.newest()), history_lines(&run));
     place.expect("replay runs/latest --fail-fast=false", 1);
-    assert_eq!(judgement(&place.newest()).ended_early, None);
+    assert_eq!(judgement(&place.newest()).workload.ended_early, None);
     place.expect(&next(&place.expect("replay runs/latest --times 1", 1), "check"), 1);
     assert_eq!(place.latest().canonicalize().expect("a run"), run);
 }

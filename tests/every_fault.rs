@@ -328,7 +328,7 @@ fn real_programs_suffer_every_fault_and_recover() {
         let tester = place.inject("binaries", &kinds, flags, LEAD_MS, 6_000);
         let (code, said) = place.interrupt_when(tester, |it| {
             // By then every fault is healed, and the clients have worked for four more seconds.
-            let last_ns = it.faults.iter().map(|fault| fault.seen.begin_ns).max();
+            let last_ns = it.nemesis.faults.iter().map(|fault| fault.seen.begin_ns).max();
             is_tested(it)
                 && kinds.iter().all(|kind| has_confirmed(it, kind, ""))
                 && last_ns.is_some_and(|ns| has_lasted(it, Duration::from_nanos(ns).as_secs() + 10))

@@ -51,7 +51,7 @@ fn aimed_faults_hit_their_victims_and_leave_a_correct_cluster_valid() {
         assert_eq!(seen["stores"], stores, "{name}");
     }
     let judged = place.judgement();
-    let mut faults = judged.faults.iter().map(|it| it.seen.clone());
+    let mut faults = judged.nemesis.faults.iter().map(|it| it.seen.clone());
     let zone = faults.find(|it| it.name == "kill@zone-a").expect("it was confirmed");
     assert_eq!(zone.leaves_majority(), Some(true), "{said}");
     assert!(place.verdict_json()["liveness"]["service"][0]["memory-mib"]["2"].is_array(), "{said}");
@@ -213,7 +213,7 @@ fn a_live_run_ends_before_its_first_fault_if_the_baseline_voids_every_bound() {
                 --keys 20 --rate 30 --concurrency 4 --time 90 --seed 1";
     place.expect(test, 2);
     assert_eq!(result_of(&place, "--p99-max"), findings::Status::NotTested);
-    assert!(place.judgement().faults.is_empty());
+    assert!(place.judgement().nemesis.faults.is_empty());
 }
 
 /// Both runs killed the leader. In one, followers waited 13 s before an election.

@@ -54,7 +54,7 @@ fn every_lie_is_caught_with_either_client() {
 fn lost_answers_accuse_nobody_who_says_that_he_does_not_know() {
     let place = Place::new();
     let has_unknown =
-        |it: &Verdict| it.operations.values().map(|counts| counts.info).sum::<u64>() >= 5;
+        |it: &Verdict| it.workload.operations.values().map(|counts| counts.info).sum::<u64>() >= 5;
     let flags = "--client direct --workload register";
     run(&place, "lose-answer", flags, |it| is_tested(it) && has_unknown(it), 0);
     assert!(lie_log(&place).contains("response dropped"));

@@ -35,7 +35,7 @@ fn fail_fast_stops_at_an_exceeded_bound_in_a_replay_too() {
     let flags = "--pause-ms-min 4000 --time 300 --failover-max 500ms --fail-fast";
     for command in [&format!("simulate {PAUSES} {flags}"), "replay runs/latest"] {
         let said = place.expect(command, 3);
-        let early = place.judgement().ended_early;
+        let early = place.judgement().workload.ended_early;
         assert!(early.is_some_and(|it| it.is_at_violation() && it.after_ms < 30_000), "{said}");
     }
 }

@@ -50,7 +50,7 @@ fn parts_are_judged_and_dropped_and_a_broken_promise_ends_the_run() {
     let said = [output.stdout, output.stderr].concat();
     let said = String::from_utf8_lossy(&said).into_owned();
     assert_eq!(output.status.code(), Some(1), "{said}");
-    let early = judgement(&dir.path().join("runs/latest/parts/000001")).ended_early;
+    let early = judgement(&dir.path().join("runs/latest/parts/000001")).workload.ended_early;
     assert_eq!(early.map(|early| early.why), Some(EarlyEnd::BrokenPromise), "{said}");
     assert_eq!(parts(dir.path()).len(), 2, "no part follows");
     let judged = run_in(dir.path(), &["-q", "check", "runs/latest/parts/000001"]);
@@ -128,7 +128,11 @@ fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let (_, count) = run(&format!("count --list --pd {pd}"));
     assert_eq!(code, Some(1), "{said}");
     let part = judgement(&dir.path().join("monitor/findings/000001"));
-    assert_eq!(part.ended_early.map(|early| early.why), Some(EarlyEnd::BrokenPromise), "{said}");
+    assert_eq!(
+        part.workload.ended_early.map(|early| early.why),
+        Some(EarlyEnd::BrokenPromise),
+        "{said}"
+    );
     assert!(!count.contains("jepsen-tikv/"), "{count}");
     assert!(dir.path().join("monitor/findings/000001/report.html").is_file(), "{said}");
     let state = std::fs::read(dir.path().join("monitor/monitor.json")).expect("written");

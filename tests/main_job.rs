@@ -25,7 +25,7 @@ fn a_correct_cluster_is_valid_under_pauses_and_kills() {
     let faults = "--nemesis pause-leader,kill-one --nemesis-interval 1 --pause-ms-max 2000";
     place.valid_under(&format!("test {LIGHT} {faults}"), &[("pause-leader", ""), ("kill-one", "")]);
     assert!(place.latest().join("report.html").is_file());
-    let operations = json!(place.judgement().operations);
+    let operations = json!(place.judgement().workload.operations);
     // The harness ended the run with a signal, which is its only finding.
     assert_eq!(verdict(&place, "check runs/latest", 2)["operations"], operations);
 }

@@ -75,7 +75,7 @@ fn a_pd_that_forgets_its_timestamps_is_caught() {
     let place = Place::new();
     let test = "test --nemesis kill-pd --stores 3 --defect timestamps-go-back";
     let said = place.catches(&format!("{test} {SMALL}"));
-    let timestamps = place.judgement().timestamps.clone().expect("timestamps");
+    let timestamps = place.judgement().reports.timestamps.clone().expect("timestamps");
     assert!(timestamps.broken > 0 && !timestamps.examples.is_empty(), "{said}");
 }
 
@@ -101,7 +101,10 @@ fn leaders_that_do_not_confirm_their_leadership_are_caught_when_cut_off() {
     assert_eq!(code, Some(1), "{said}");
     let judgement = place.judgement();
     assert_eq!(judgement.result(), RunVerdict::Invalid, "{said}");
-    assert!(judgement.faults.iter().any(|fault| fault.seen.name == "partition-leader"), "{said}");
+    assert!(
+        judgement.nemesis.faults.iter().any(|fault| fault.seen.name == "partition-leader"),
+        "{said}"
+    );
 }
 
 #[test]

@@ -51,7 +51,7 @@ fn without_ptrace_the_standard_test_warns_once_and_a_named_stall_is_rejected() {
     let tester = place.spawn(&mut without_ptrace(&place, &format!("{SMALL} {LONG_TIME}")));
     let (code, output) = place.interrupt_when(tester, is_tested);
     assert_eq!((code, output.matches("without stalls: ptrace").count()), (Some(0), 1), "{output}");
-    assert!(!place.judgement().planned.contains_key("stall"), "{output}");
+    assert!(!place.judgement().setup.planned.contains_key("stall"), "{output}");
 
     let (code, output) = outcome(&mut without_ptrace(&place, &format!("{SMALL} --nemesis stall")));
     assert!(code == Some(64) && output.contains("stall cannot be used here: ptrace"), "{output}");

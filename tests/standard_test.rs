@@ -41,8 +41,8 @@ fn in_simulation_a_correct_cluster_serves_most_of_the_time_and_every_store_leads
     let (code, output) = place.run(MAIN);
     assert_eq!(code, Some(0), "{output}");
     let run = place.judgement();
-    assert_eq!(run.leaders.led.len(), 6, "{output}");
-    assert!(run.served.is_some_and(|it| it.percent() >= 67), "{output}");
+    assert_eq!(run.nemesis.leaders.led.len(), 6, "{output}");
+    assert!(run.workload.served.is_some_and(|it| it.percent() >= 67), "{output}");
     for goal in
         ["failover", "majority", "pause-with-learner", "pause-even-voters", "pause-after-removal"]
     {
@@ -52,7 +52,7 @@ fn in_simulation_a_correct_cluster_serves_most_of_the_time_and_every_store_leads
     let confirmed = |name| place.confirmed(name).len();
     assert!(confirmed("transfer-leader") > 200 && confirmed("stall") > 30, "{output}");
     for kind in ["cas", "delete", "scan", "batch-get", "batch-put", "batch-delete"] {
-        assert!(run.operations[kind].ok > 100, "{kind}");
+        assert!(run.workload.operations[kind].ok > 100, "{kind}");
     }
     assert!(output.contains(" on 1,000 keys ") && !output.contains("could not show"), "{output}");
 }
@@ -74,7 +74,7 @@ fn with_other_replicas_only_followers_are_paused_and_the_summary_says_what_is_mi
     assert_eq!(code, Some(0), "{output}");
     let (before, _) = output.split_once("run directory").expect("the start of the run");
     assert!(before.contains("with --replicas, this is not the standard test"), "{output}");
-    assert!(place.judgement().faults.iter().all(|it| it.seen.name == "pause-two"));
+    assert!(place.judgement().nemesis.faults.iter().all(|it| it.seen.name == "pause-two"));
     let missing =
         "could not show service with two stores paused, a paused leader and replica changes";
     assert!(unwrapped(&output).contains(missing), "{output}");

@@ -77,7 +77,7 @@ pub fn run(mut plan: Plan, requester: Requester<'_>) -> Result<Exit, Failure> {
     if let Requester::User { runs_dir, .. } = requester
         && let Ok(judgement) = &judged
     {
-        coverage::count(runs_dir, &plan, &judgement.coverage);
+        coverage::count(runs_dir, &plan, &judgement.nemesis.coverage);
     }
     let conclusion = Conclusion::of(&judged);
     let internal_error =

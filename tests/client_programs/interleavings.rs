@@ -12,7 +12,7 @@ use nix::{
 
 /// The known bug of each finding of the latest run, or else its sentence.
 fn bugs(place: &Place) -> Vec<Result<String, String>> {
-    let findings = place.judgement().interleavings.expect("a search").findings;
+    let findings = place.judgement().reports.interleavings.expect("a search").findings;
     findings.into_iter().map(|finding| finding.known.ok_or(finding.sentence)).collect()
 }
 
@@ -79,7 +79,7 @@ fn a_search_with_client_go_finds_only_its_known_bugs_on_a_correct_cluster() {
         let is_its_own = |bug: &String| bug.starts_with("client-go-");
         assert!(bugs.iter().all(|bug| bug.as_ref().is_ok_and(is_its_own)), "{said}");
         assert_eq!(code, Some((!bugs.is_empty()).into()), "{said}");
-        assert!(place.judgement().operations["txn"].ok > 0, "{said}");
+        assert!(place.judgement().workload.operations["txn"].ok > 0, "{said}");
         assert_eq!(place.servers(), Vec::<String>::new());
     }
 }

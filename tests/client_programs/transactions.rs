@@ -50,7 +50,7 @@ fn a_program_that_exits_leaves_only_its_commits_unknown() {
         let (code, said) = transact(&place, &format!("{TEST} {flags}"), &program, 0, 60);
         assert_eq!(code, Some(3), "{said}");
         assert_eq!(place.judgement().failure_titles(), ["client crash"], "{said}");
-        let counts = place.judgement().operations["txn"];
+        let counts = place.judgement().workload.operations["txn"];
         assert!(counts.ok > 0 && (has_unknown || counts.fail > 0), "{said}");
         assert_eq!(counts.info > 0, has_unknown, "{said}");
     }

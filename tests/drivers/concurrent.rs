@@ -150,7 +150,7 @@ fn run(
     let (found, said) = place.run_until(&test, holds);
     assert_eq!(found, Some(code), "{said}");
     println!("{said}");
-    place.judgement().read_paths.expect("a report")
+    place.judgement().reports.read_paths.expect("a report")
 }
 
 #[test]

@@ -4,7 +4,7 @@
 
 use super::front::{Call, Front, Messages, once};
 use crate::{interleavings::replay_episodes, place::Place};
-use judge::verdict::Interleavings;
+use judge::checks::search_report::Interleavings;
 use prost::Message;
 use serde_json::{Value, json};
 use std::sync::Mutex;
@@ -57,7 +57,7 @@ fn replay(place: &Place, front: &Front, steps: &[Value], code: i32) -> Interleav
     let (found, said) = replay_episodes(place, &front.programs, flags, &[episode]);
     assert_eq!(found, Some(code), "{said}");
     println!("{said}");
-    place.judgement().interleavings.expect("episodes")
+    place.judgement().reports.interleavings.expect("episodes")
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn assert_too_few_succeeded(judgement: &Verdict) {
 fn without_pd_a_run_is_unknown_and_says_that_pd_ended() {
     let (judgement, said) = without("internal-pd", &["pd1"]);
     assert!(said.contains("why?     pd1 exited unexpectedly"), "{said}");
-    assert!(judgement.has_gap() && judgement.key_counts.after.is_none(), "{said}");
+    assert!(judgement.has_gap() && judgement.reports.key_counts.after.is_none(), "{said}");
 }
 
 #[test]

@@ -137,7 +137,7 @@ fn faults_outlast_a_restart_of_the_api_and_leave_nothing_and_a_damaged_store_is_
         let mut tester = bed.start_tester(place, &test);
         place.await_during(&mut tester, "a fault", || {
             std::thread::sleep(LOOK_EVERY);
-            bed.assessment().is_some_and(|it| !it.faults.is_empty())
+            bed.assessment().is_some_and(|it| !it.nemesis.faults.is_empty())
         });
         bed.restart_api();
         let is_done = |it: Verdict| {

@@ -112,6 +112,7 @@ pub fn await_assessment(
                 Ok(assessment) => {
                     last = {
                         let faults = assessment
+                            .nemesis
                             .faults
                             .iter()
                             .map(|it| (&it.seen.name, it.seen.confirmed, &it.seen.effects));
@@ -135,7 +136,7 @@ pub fn await_assessment(
 /// Returns true if no check finds the history vacuous.
 pub fn is_tested(assessment: &Verdict) -> bool {
     // A pause of a leader that causes no election makes a run vacuous only once it has ended.
-    let first_pause = assessment.faults.iter().find(|it| it.seen.name == "pause-leader");
+    let first_pause = assessment.nemesis.faults.iter().find(|it| it.seen.name == "pause-leader");
     first_pause
         .is_none_or(|it| it.seen.last_resume_ns.is_some() && it.first_success_after_ns.is_some())
         && assessment.findings.iter().all(|it| it.kind != Kind::Vacuous)
@@ -151,21 +152,21 @@ pub fn is_invalid(assessment: &Verdict) -> bool {
 pub fn is_tested_once_healed(assessment: &Verdict) -> bool {
     let mut findings = assessment.findings.iter();
     findings.all(|it| it.kind != Kind::Vacuous || it.check == "faults")
-        && assessment.faults.iter().any(|it| it.first_success_after_ns.is_some())
+        && assessment.nemesis.faults.iter().any(|it| it.first_success_after_ns.is_some())
 }
 
 /// Returns true if the history spans this many seconds.
 pub fn has_lasted(assessment: &Verdict, seconds: u64) -> bool {
-    assessment.ended_ns.is_some_and(|ns| Duration::from_nanos(ns).as_secs() >= seconds)
+    assessment.workload.ended_ns.is_some_and(|ns| Duration::from_nanos(ns).as_secs() >= seconds)
 }
 
 /// Returns true if a fault of this kind is confirmed, with these words in its effects.
 pub fn has_confirmed(assessment: &Verdict, kind: &str, effect: &str) -> bool {
-    let mut faults = assessment.faults.iter().map(|it| &it.seen);
+    let mut faults = assessment.nemesis.faults.iter().map(|it| &it.seen);
     faults.any(|it| it.name == kind && it.confirmed && it.effects.join("\n").contains(effect))
 }
 
 /// Returns the number of successful transactions.
 pub fn transactions_ok(assessment: &Verdict) -> u64 {
-    assessment.operations.get("txn").map_or(0, |counts| counts.ok)
+    assessment.workload.operations.get("txn").map_or(0, |counts| counts.ok)
 }

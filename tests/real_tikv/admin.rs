@@ -19,7 +19,7 @@ fn a_search_that_is_too_short_for_orders_finds_only_known_bugs_and_lacks_no_evid
             None,
             "{said}"
         );
-        assert_eq!(verdict.audit.expect("an audit").notes.len(), 4, "{said}");
+        assert_eq!(verdict.reports.audit.expect("an audit").notes.len(), 4, "{said}");
     });
 }
 

@@ -30,10 +30,10 @@ fn faults_hit_their_victims_and_the_change_feed_misses_nothing() {
         assert_eq!(code, Some(0));
         let verdict = place.judgement();
         for (name, _, stores) in faults {
-            let mut seen = verdict.faults.iter().map(|it| &it.seen);
+            let mut seen = verdict.nemesis.faults.iter().map(|it| &it.seen);
             let seen = seen.find(|it| it.name == name && it.confirmed).expect(name);
             assert_eq!(seen.stores.len(), stores, "{name}");
         }
-        assert!(verdict.change_feed.expect("a feed").counts["versions"] > 0);
+        assert!(verdict.reports.change_feed.expect("a feed").observed.counts["versions"] > 0);
     });
 }

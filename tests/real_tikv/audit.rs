@@ -14,8 +14,16 @@ fn a_test_gets_the_parts_that_read_and_a_round_gets_all() {
         programs()
     );
     kept_on_failure(|place| {
-        let passed =
-            || place.judgement().audit.expect("an audit").passed.into_keys().collect::<Vec<_>>();
+        let passed = || {
+            place
+                .judgement()
+                .reports
+                .audit
+                .expect("an audit")
+                .passed
+                .into_keys()
+                .collect::<Vec<_>>()
+        };
         let output = place.expect(&test, 0);
         assert_eq!(passed(), [Part::Census, Part::Placement, Part::Watermark], "{output}");
 

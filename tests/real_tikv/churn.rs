@@ -11,7 +11,7 @@ fn churns(flags: &str) {
         let (code, output) = place.run(&test);
         assert_eq!(code, Some(0), "{output}");
         let run = place.judgement();
-        let [churn, next, ..] = &run.faults[..] else { panic!("{output}") };
+        let [churn, next, ..] = &run.nemesis.faults[..] else { panic!("{output}") };
         assert!(churn.seen.confirmed && next.seen.end_ns < churn.seen.end_ns, "{output}");
         let counts = churn.seen.effects[0].split(", ").filter(|it| !it.starts_with("0 "));
         assert_eq!(counts.count(), 4, "{output}");

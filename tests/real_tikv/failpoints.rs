@@ -86,7 +86,7 @@ fn raft_messages_are_filtered_while_threads_are_held() {
         let (code, said) = place.interrupt_when(tester, |it| is_tested(it) && begun() >= 8);
         println!("{said}");
         assert_eq!(code, Some(0));
-        let counts = place.judgement().raft_faults.expect("a report").counts;
+        let counts = place.judgement().reports.raft_faults.expect("a report").counts;
         for counted in ["messages", "episodes", "filters", "holds", "stalls"] {
             assert!(counts.get(counted) > Some(&0), "{counted}: {counts:?}");
         }

@@ -10,7 +10,7 @@ fn a_search_completes_its_episodes_and_finds_only_known_bugs() {
         let (_, said) = place.run(&format!("test {flags}"));
         let verdict = place.judgement();
         assert_eq!(verdict.findings.iter().find(|it| it.is_new_failure()), None, "{said}");
-        let totals = verdict.interleavings.expect("totals").totals;
+        let totals = verdict.reports.interleavings.expect("totals").totals;
         assert!(totals.episodes > 0 && totals.incomplete == 0, "{said}");
     });
 }

@@ -22,7 +22,7 @@ fn data_survives_files_and_a_setting_that_the_store_refuses() {
         std::fs::write(place.0.path().join("plan.json"), plan.to_string()).expect("written");
         let (code, said) = place.run(&format!("replay plan.json {}", programs()));
         assert_eq!(code, Some(0), "{said}");
-        let totals = place.judgement().interleavings.expect("totals").totals;
+        let totals = place.judgement().reports.interleavings.expect("totals").totals;
         assert_eq!(totals.untested, ["restart (refused)"], "{said}");
     });
 }

@@ -175,7 +175,8 @@ fn settings(plan: &Plan) -> Vec<String> {
 
 pub(crate) fn text(plan: &Plan, judgement: &Verdict, log_lines: &[String]) -> String {
     let form = Form { width: 100, colour: false };
-    let mut versions: Vec<String> = judgement.versions.iter().map(ToString::to_string).collect();
+    let mut versions: Vec<String> =
+        judgement.setup.versions.iter().map(ToString::to_string).collect();
     versions.extend(run_directory::tester::commit().map(|it| format!("jepsen-tikv commit {it}")));
     let timing = match plan.config.cluster.profile {
         Profile::Fast => "100 ms Raft ticks, no hibernation",
@@ -188,7 +189,7 @@ pub(crate) fn text(plan: &Plan, judgement: &Verdict, log_lines: &[String]) -> St
         ),
         _ => "This run tested the cluster that is built into jepsen-tikv, not TiKV.".to_owned(),
     };
-    let findings = judgement.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+    let findings = judgement.reports.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     // An issue is about one bug.
     let number = crate::next::foremost_episode(judgement);
     let foremost = findings.iter().find(|it| Some(it.number) == number).or(findings.first());

@@ -258,7 +258,7 @@ impl<'a> Executor<'a> {
 
 /// Prints each lack of a build with the first run that meets it, whose own output nobody sees.
 fn name_new_lacks(attempt: &Attempt, named: &Mutex<BTreeSet<String>>) {
-    for lack in attempt.judged.iter().flat_map(|it| &it.lacks) {
+    for lack in attempt.judged.iter().flat_map(|it| &it.reports.lacks) {
         let line = format!("not tested: {}: {}", lack.name, lack.detail);
         if named.lock().insert(line.clone()) {
             text::note(line);

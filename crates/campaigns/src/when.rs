@@ -95,7 +95,7 @@ pub fn command(search: &Search) -> Result<RunVerdict, CampaignError> {
 impl Search {
     /// The end of the run, where nothing can change any more.
     fn end(&self, judged: &Verdict) -> Moment {
-        let at_ns = judged.ended_ns.unwrap_or(self.plan.config.time_ms * 1_000_000);
+        let at_ns = judged.workload.ended_ns.unwrap_or(self.plan.config.time_ms * 1_000_000);
         Moment { at_ns, runs: 1, failed: 1 }
     }
 
@@ -195,7 +195,7 @@ fn conclusion(chances: &Chances, judged: &Verdict) -> String {
     let Some([from, to]) = chances.jump() else {
         return "the failure probability is constant over the run: no moment is decisive".into();
     };
-    let faults = judged.faults.iter().map(|it| &it.seen);
+    let faults = judged.nemesis.faults.iter().map(|it| &it.seen);
     let in_force = faults.filter(|it| it.begin_ns <= to.at_ns && it.end_ns >= from.at_ns);
     let in_force: Vec<String> =
         in_force.map(|it| format!("{} since {} s", it.name, at_s(it.begin_ns))).collect();

@@ -17,7 +17,12 @@ pub struct MalformedRecord {
 impl MalformedRecord {
     /// The error for an event with a record of type `R`.
     pub fn new<R: Record>(event: EventRef<'_>, reason: impl Display) -> Self {
-        Self { event: event.index, name: R::NAME, reason: reason.to_string() }
+        Self::named(event, R::NAME, reason)
+    }
+
+    /// The error for an event whose value another crate reads.
+    pub fn named(event: EventRef<'_>, name: &'static str, reason: impl Display) -> Self {
+        Self { event: event.index, name, reason: reason.to_string() }
     }
 }
 

@@ -262,6 +262,13 @@ fn compare(
         !matches!(it.circumstance, (Fact::After(_) | Fact::Prompt | Fact::Concurrent, Side::Read))
     });
     let (differences, nouns) = (&differences, ["wrong value", "missing write"]);
-    let comparison = evidence::Comparison { differences, wrong, correct, nouns, is_loss: true };
+    let comparison = evidence::Comparison {
+        differences,
+        wrong,
+        correct,
+        nouns,
+        is_of_commit: false,
+        is_loss: true,
+    };
     evidence::add(scene, to, example, &comparison);
 }

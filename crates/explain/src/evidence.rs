@@ -27,6 +27,8 @@ pub(crate) struct Comparison<'a> {
     pub correct: &'a Tally,
     /// What a wrong read and its write are called.
     pub nouns: [&'a str; 2],
+    /// True if the wrong responses are those of commits, and not of reads.
+    pub is_of_commit: bool,
     /// True if the replica that was read is known to lack the write.
     pub is_loss: bool,
 }
@@ -181,7 +183,7 @@ fn doubt(example: &Sighting<'_>) -> Option<String> {
 impl Comparison<'_> {
     /// What the store of a wrong response did.
     fn deed(&self, example: &Sighting<'_>) -> &'static str {
-        if self.nouns[0].ends_with("commit") {
+        if self.is_of_commit {
             "allowed the commit"
         } else if example.read.name == "cas" {
             "served the CAS"

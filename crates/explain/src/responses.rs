@@ -305,6 +305,7 @@ impl<'a> Group<'a> {
             wrong: &self.tally,
             correct,
             nouns: ["first wrong response", symptom.write_noun()],
+            is_of_commit: false,
             is_loss,
         };
         evidence::add(scene, &mut explanation, &sighting, &comparison);

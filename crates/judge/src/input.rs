@@ -5,6 +5,7 @@
 
 use crate::JudgeError;
 use checker::{Collector, History, Model, Options};
+use evidence::MalformedRecord;
 use histories::{
     Attempt, Event, EventRef, Format, Key, MalformedReason, ReadError, ReadOptions, Shard, Source,
     import::Conventions, jsonl::Position,
@@ -70,8 +71,8 @@ pub(crate) enum Rejection {
     Read(#[from] ReadError),
     #[error("{0}")]
     Event(MalformedReason),
-    #[error("{0}")]
-    Observation(String),
+    #[error(transparent)]
+    Malformed(#[from] MalformedRecord),
     #[error("event {event}: the model does not support {operation}")]
     Model { event: u64, operation: &'static str },
 }

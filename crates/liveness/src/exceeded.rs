@@ -30,6 +30,8 @@ pub struct Examined {
     pub results: Vec<Requested>,
     /// The bounds that were exceeded.
     pub exceeded: Vec<Exceeded>,
+    /// The required checks and bounds that have no result.
+    pub gaps: Vec<crate::gaps::Gap>,
     /// True if the run gave up on a region.
     pub has_abandoned: bool,
     /// The evidence that absent servers left a region or PD without a majority at the end.

@@ -12,6 +12,15 @@ use histories::{
     fault::field::{self, EarlyEnd},
 };
 
+/// A required check or bound that has no result.
+#[derive(Debug, Clone)]
+pub struct Gap {
+    /// The flag of the bound, if the user set one.
+    pub bound: Option<&'static str>,
+    /// What is missing, and why.
+    pub sentence: String,
+}
+
 /// What a history shows about the end of its checks, besides the waits.
 #[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts of a history")]

@@ -41,6 +41,7 @@ pub use context::{Absence, Context};
 pub use eviction::Eviction;
 pub use exceeded::{Examined, Exceeded};
 pub use fault_span::FaultSpan;
+pub use gaps::Gap;
 pub use observation::{Degraded, FAILOVER_MAX, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread};
 pub use service::{FaultService, Level, Relapses, Sample, Series, ServiceBounds, ServiceLimit};

@@ -55,11 +55,11 @@ pub fn command(args: &MinimizeArgs) -> Result<Exit, Failure> {
     };
     let key = judgement.checked.keys.iter().find(|key| key.key.to_string() == of);
     describe(&judgement, &of, found, key.is_some());
-    judgement.assumed.iter().for_each(text::note);
+    judgement.import.assumed.iter().for_each(text::note);
     let again = || check::reopen(&args.history, args.reading);
     let found = &counterexamples::with_faults(&judgement, &[found], again)[0];
-    let written =
-        counterexamples::write_one(&of, found, &judgement.places, &args.output).map_err(|error| {
+    let written = counterexamples::write_one(&of, found, &judgement.import.places, &args.output)
+        .map_err(|error| {
             Failure::target_or_disk(format!("cannot write {}: {error}", args.output.display()))
         });
     if complain(written).is_some() {
@@ -109,6 +109,6 @@ fn describe(judged: &Verdict, of: &str, found: &Counterexample, is_key: bool) {
     for line in &found.drawing {
         text::result(format_args!("  {line}"));
     }
-    counterexamples::places(found, &judged.places).into_iter().for_each(text::result);
+    counterexamples::places(found, &judged.import.places).into_iter().for_each(text::result);
     counterexamples::size_note(found).into_iter().for_each(text::result);
 }

@@ -197,9 +197,11 @@ impl Attempt {
 
     /// Returns the number of operations, of all outcomes. Raw sequences only count theirs.
     pub fn operations(&self) -> u64 {
-        self.judged.as_ref().map_or(0, |it| match (it.operation_count(), &it.interleavings) {
-            (0, Some(episodes)) => episodes.totals.requests,
-            (recorded, _) => recorded,
+        self.judged.as_ref().map_or(0, |it| {
+            match (it.operation_count(), &it.reports.interleavings) {
+                (0, Some(episodes)) => episodes.totals.requests,
+                (recorded, _) => recorded,
+            }
         })
     }
 

@@ -63,7 +63,7 @@ impl Sought {
         let failure = Failure::of(findings)?;
         let first = findings::ranked(findings).into_iter().next()?;
         let cause = first.bug_name().map_or(Cause::New, |name| Cause::Registered(name.into()));
-        let is_any_anomaly = first.kind == Kind::Isolation && !run.versions.is_empty();
+        let is_any_anomaly = first.kind == Kind::Isolation && !run.setup.versions.is_empty();
         let focus = Focus { cause, is_any_anomaly, ..Focus::default() };
         let mut sought = Self { failure, focus };
         let stops_run = |finding: &&Finding| {
@@ -124,8 +124,8 @@ impl Sought {
     pub fn answer(&self, attempt: &Attempt) -> Validity {
         let Ok(judged) = &attempt.judged else { return Validity::Unknown };
         let findings = &judged.findings;
-        let is_whole =
-            judged.ended_early.is_none() && !findings.iter().any(|finding| self.is_like(finding));
+        let is_whole = judged.workload.ended_early.is_none()
+            && !findings.iter().any(|finding| self.is_like(finding));
         match standing(findings) {
             _ if self.is_shown_by(attempt) => Validity::Invalid,
             Standing::Valid | Standing::Known if is_whole => Validity::Valid,
@@ -149,7 +149,7 @@ fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
 
 /// Returns true if `--fail-fast` ended a run.
 pub fn failed_fast(run: &Verdict) -> bool {
-    run.ended_early.is_some_and(evidence::records::ending::EndedEarly::is_at_violation)
+    run.workload.ended_early.is_some_and(evidence::records::ending::EndedEarly::is_at_violation)
 }
 
 #[cfg(test)]

@@ -83,7 +83,7 @@ mod tests {
         let plan = Plan::draw(config).expect("can be drawn");
         let attempts = Attempts::new().expect("can be made");
         let attempt = attempts.run_apart(&plan, runs_dir.path()).expect("carried out");
-        let reached = attempt.judged.expect("judged").coverage.clone();
+        let reached = attempt.judged.expect("judged").nemesis.coverage.clone();
         let possible: BTreeSet<CoverageCell> = possible(&plan.config.target).collect();
         let strange: Vec<_> =
             reached.cells.keys().filter(|cell| !possible.contains(*cell)).collect();

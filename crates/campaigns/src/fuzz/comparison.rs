@@ -64,7 +64,8 @@ impl Fuzzing {
         while cost.gave_up && cost.ms < GIVES_UP_AFTER_MS && !attempts.are_interrupted() {
             let Some((_, seed, plan)) = plans.take_next()? else { break };
             let attempt = attempts.run_apart(&plan, &self.runs_dir)?;
-            let ended_ns = attempt.judged.as_ref().ok().and_then(|verdict| verdict.ended_ns);
+            let ended_ns =
+                attempt.judged.as_ref().ok().and_then(|verdict| verdict.workload.ended_ns);
             cost.operations += attempt.operations();
             cost.gave_up = attempt.validity() != Validity::Invalid;
             cost.ms +=

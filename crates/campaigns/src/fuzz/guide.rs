@@ -122,14 +122,14 @@ impl<'a> Plans<'a> {
         if self.earlier.contains_key(&seed) {
             return;
         }
-        judgement.faults.iter().for_each(|fault| guide.edges.learn(&fault.seen));
-        judgement.coverage.lease.into_iter().for_each(|seen| guide.edges.learn_lease(seen));
-        let reached = &judgement.coverage;
+        judgement.nemesis.faults.iter().for_each(|fault| guide.edges.learn(&fault.seen));
+        judgement.nemesis.coverage.lease.into_iter().for_each(|seen| guide.edges.learn_lease(seen));
+        let reached = &judgement.nemesis.coverage;
         let is_new = |fault: &str| {
             let mut of_fault = reached.cells.keys().filter(|cell| cell.fault == fault);
             of_fault.any(|cell| !guide.seen.cells.contains_key(cell))
         };
-        let faults = judgement.faults.iter().map(|fault| &fault.seen);
+        let faults = judgement.nemesis.faults.iter().map(|fault| &fault.seen);
         let begins_ns = faults.filter(|it| is_new(&it.name)).map(|it| it.begin_ns);
         let reached_us = begins_ns.min().map(|at_ns| at_ns / 1_000);
         let new = guide.seen.count(reached);

@@ -94,7 +94,7 @@ pub fn line(candidate: &Candidate, attempt: &Attempt, record: &Record) -> String
 
 /// Counts the confirmed faults of a run, by kind if there are few kinds.
 fn confirmed_faults(judgement: &Verdict) -> String {
-    let interleaved = judgement.interleavings.as_ref().map(|_| "interleaved");
+    let interleaved = judgement.reports.interleavings.as_ref().map(|_| "interleaved");
     if let Some(instead) = judgement.unscheduled_faults().or(interleaved) {
         return instead.to_owned();
     }

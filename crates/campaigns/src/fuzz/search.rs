@@ -249,8 +249,8 @@ impl<S: Source> Search<'_, S> {
     fn note_coverage(&mut self, plan: &Plan, attempt: &Attempt) -> Result<(), CampaignError> {
         let reason = match &attempt.judged {
             Ok(judgement) => {
-                self.file.coverage.count(plan, &judgement.coverage);
-                self.coverage.count(plan, &judgement.coverage);
+                self.file.coverage.count(plan, &judgement.nemesis.coverage);
+                self.coverage.count(plan, &judgement.nemesis.coverage);
                 self.not_carried_out_in_a_row = 0;
                 return Ok(());
             }

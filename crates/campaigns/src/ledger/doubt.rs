@@ -87,8 +87,7 @@ impl Warning {
 
     /// Returns the warnings of a run, one of each name.
     pub(super) fn all(judged: &Verdict) -> Vec<Self> {
-        let all = judge::verdict::Warning::all(judged).into_iter();
-        let suspicious = all.filter(judge::verdict::Warning::is_suspicious);
+        let suspicious = judged.warnings.iter().filter(|warning| warning.is_suspicious()).cloned();
         suspicious
             .map(|it| Self { name: it.name, sentence: it.sentence, advice: it.advice })
             .collect()
@@ -96,7 +95,7 @@ impl Warning {
 
     /// Returns the goals that a run's build ruled out.
     pub(super) fn lacks(judged: &Verdict) -> Vec<Self> {
-        let lacks = judged.lacks.iter();
+        let lacks = judged.reports.lacks.iter();
         lacks.map(|it| Self::new(&it.name, &format!("not tested: {}", it.detail))).collect()
     }
 
@@ -137,31 +136,11 @@ mod tests {
     }
 
     #[test]
-    fn a_run_has_one_warning_for_each_part_of_its_audit() {
-        let mut judged = Verdict::of_nothing("");
-        assert_eq!(Warning::all(&judged), []);
-        judged.audit.get_or_insert_default().warnings =
-            ["a: region 1: late", "a: region 2: late", "b: slow"].map(String::from).into();
-        assert_eq!(warnings(&judged), ["a: region 1: late", "b: slow"]);
-    }
-
-    #[test]
-    fn a_run_has_one_warning_for_each_kind_of_doubtful_lock_wait() {
-        let mut judged = Verdict::of_nothing("");
-        judged.lock_waits.get_or_insert_default();
-        assert_eq!(Warning::all(&judged), []);
-        judged.lock_waits.get_or_insert_default().warnings =
-            ["past: key a:1", "slept, 2 times; first, key a:1"].map(String::from).into();
-        assert_eq!(warnings(&judged), ["past: key a:1", "slept: 2 times; first, key a:1"]);
-    }
-
-    #[test]
     fn the_loss_of_a_concurrent_change_is_a_warning_and_no_bug() {
-        let mut judged = Verdict::of_nothing("");
         let mut loss =
             Finding::new(findings::Kind::Episode, episodes::admin::UNPROMISED_LOSS, "why");
         loss.severity = findings::Severity::Leak;
-        judged.findings = vec![loss.clone()];
+        let judged = Verdict::of_findings(vec![loss.clone()]);
         assert_eq!(warnings(&judged), ["lost concurrent change: why"]);
         assert_eq!(crate::ledger::tests::record(vec![loss]).findings, []);
     }

@@ -57,12 +57,16 @@ impl Effort {
         let worked_ms = judged.worked_ms(plan.config.time_ms);
         let workload = plan.traits().own_workload.unwrap_or(plan.config.workload.name.name());
         let is_decided = judged.result() != RunVerdict::Unknown;
-        let stores = judged.versions.iter().filter(|it| it.component == "tikv");
+        let stores = judged.setup.versions.iter().filter(|it| it.component == "tikv");
         Self {
             worked: Duration::from_millis(worked_ms),
             workloads: is_decided.then_some(workload).into_iter().collect(),
             faults,
-            activity: judged.server_activity.as_ref().map_or_default(|it| it.counts.clone()),
+            activity: judged
+                .cluster
+                .server_activity
+                .as_ref()
+                .map_or_default(|it| it.counts.clone()),
             versions: stores.map(ToString::to_string).collect(),
         }
     }

@@ -130,7 +130,7 @@ impl Found {
         let title = finding.bug_name().or(naming.map(|explanation| &*explanation.plain_name));
         let is_declared =
             finding.known.as_ref().is_some_and(|name| findings::known::named(name).is_none());
-        let end_ns = judged.ended_ns.unwrap_or_default();
+        let end_ns = judged.workload.ended_ns.unwrap_or_default();
         let conclusion = explanation.map(|explanation| explanation.conclusion.clone());
         Self {
             identity: BugId::of(finding),
@@ -174,7 +174,7 @@ fn example_lines(
     explanation: Option<&explain::Explanation>,
 ) -> Vec<String> {
     let form = report::Form { width: 100, colour: false };
-    let mut episodes = judged.interleavings.iter().flat_map(|search| &search.findings);
+    let mut episodes = judged.reports.interleavings.iter().flat_map(|search| &search.findings);
     let episode = episodes.find(|own| finding.subject == Some(Subject::Episode(own.number)));
     let mut lines = match (episode, explanation) {
         _ if finding.known.is_some() => Vec::new(),

@@ -114,7 +114,7 @@ pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path) -> Result<RunVerdict, Ca
     let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
     let verdict = tally.conclude(&run);
     if let Some(judgement) = text::complain(Verdict::read(&run)).flatten() {
-        coverage::count(runs_dir, plan, &judgement.coverage);
+        coverage::count(runs_dir, plan, &judgement.nemesis.coverage);
     }
     verdict
 }
@@ -231,7 +231,7 @@ impl Parts<'_> {
         self.progress.result_line(&part.describe());
         tally.merged.add_part(number, &judgement, seconds, plan.config.time_ms);
         tally.operations += part.operations;
-        judgement.target.clone_into(&mut tally.target);
+        judgement.setup.target.clone_into(&mut tally.target);
         tally.troubles.extend(troubles.iter().cloned());
         let is_kept = match part.validity {
             Validity::Valid => {

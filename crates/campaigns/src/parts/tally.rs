@@ -62,8 +62,14 @@ impl Part {
         (seconds, judged_seconds): (f64, f64),
         history_bytes: u64,
     ) -> Self {
-        let counts = judged.operations.values();
-        let gap = judged.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
+        let counts = judged.workload.operations.values();
+        let gap = judged
+            .nemesis
+            .faults
+            .iter()
+            .map(|fault| fault.longest_gap_ns)
+            .max()
+            .unwrap_or_default();
         Self {
             number,
             seed: plan.config.seed,

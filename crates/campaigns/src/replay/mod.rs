@@ -166,7 +166,7 @@ impl Campaign for Replays<'_> {
         }
         self.likeness.add(attempt.findings(), is_deterministic.then_some(run))?;
         if let Ok(judged) = &attempt.judged {
-            self.coverage.count(self.plan, &judged.coverage);
+            self.coverage.count(self.plan, &judged.nemesis.coverage);
         }
         Ok(Some(record))
     }

@@ -125,7 +125,7 @@ impl Replay<'_> {
             let run = shown(&attempt.run);
             text::result(format_args!("{number:>4}: {} ({run})", attempt.describe()));
             if let Ok(judged) = &attempt.judged {
-                coverage::count(self.runs_dir, plan, &judged.coverage);
+                coverage::count(self.runs_dir, plan, &judged.nemesis.coverage);
             }
             if attempt.has_verdict() || times.is_none() {
                 wanted -= 1;

@@ -83,8 +83,8 @@ impl Campaign for Seeds<'_> {
         }
         text::result(format_args!("seed {}: {}", plan.config.seed, attempt.describe()));
         if let Ok(judged) = &attempt.judged {
-            self.coverage.count(&plan, &judged.coverage);
-            self.file.coverage.count(&plan, &judged.coverage);
+            self.coverage.count(&plan, &judged.nemesis.coverage);
+            self.file.coverage.count(&plan, &judged.nemesis.coverage);
         }
         if record.outcome == RunOutcome::Valid {
             attempt.discard();

@@ -340,8 +340,8 @@ fn is_only_too_little(judged: &Verdict) -> bool {
 
 /// Returns true if a run was over before all of its faults had happened, as on a busy machine.
 fn lacks_faults(judged: &Verdict) -> bool {
-    let planned = judged.planned.values().fold(0, |sum: u64, it| sum.saturating_add(*it));
-    planned > judged.faults.len() as u64
+    let planned = judged.setup.planned.values().fold(0, |sum: u64, it| sum.saturating_add(*it));
+    planned > judged.nemesis.faults.len() as u64
 }
 
 #[cfg(test)]
@@ -433,7 +433,7 @@ mod tests {
         let first = format!("test {} --seed=7 --defect=forgetful-snapshot", trial.plan.flags);
         task.judge(Ok(judgement(Validity::Valid, Vec::new())));
         assert_eq!(task.arguments(7).join(" "), first);
-        escaped.planned.insert("replicas".into(), 1);
+        escaped.setup.planned.insert("replicas".into(), 1);
         task.judge(Ok(escaped));
         assert!(first.contains("--time 12"));
         assert_eq!(task.arguments(7).join(" "), first.replace("--time 12", "--time 24"));

@@ -34,14 +34,14 @@ impl Clue {
             return None;
         }
         let faults = || {
-            let all = run.faults.iter().map(|it| &it.seen);
+            let all = run.nemesis.faults.iter().map(|it| &it.seen);
             all.filter(|it| it.fault < plan.faults.len() as u64)
         };
         // A history's clock starts before the keys are loaded, and the schedule's afterwards.
         let origin_ns = faults().next().map_or(0, |first| {
             first.begin_ns.saturating_sub(plan.faults[first.fault as usize].begin_ms * 1_000_000)
         });
-        let stopped = run.ended_early.filter(|_| crate::replay::failed_fast(run));
+        let stopped = run.workload.ended_early.filter(|_| crate::replay::failed_fast(run));
         let stopped = stopped.map(|it| origin_ns + it.after_ms.min(WEEK_MS) * 1_000_000);
         let (at_ns, written_ns) = first_violation(run, wanted).or(stopped.map(|it| (it, None)))?;
         let begun = || faults().filter(|it| it.begin_ns <= at_ns);
@@ -82,7 +82,8 @@ fn first_violation(run: &Verdict, wanted: &Failure) -> Option<(u64, Option<u64>)
         (end(FindingRole::Observer).unwrap_or(it.invoke_ns), written)
     });
     let of_transactions = run
-        .transaction_evidence
+        .evidence
+        .transactions
         .iter()
         .filter_map(|it| Some((it.transactions.iter().map(|it| it.invoke_ns).max()?, None)));
     let time = |it: &&findings::Finding| Some((it.at_ns?, None));

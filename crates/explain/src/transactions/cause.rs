@@ -99,6 +99,7 @@ fn of_stores(
             rule if rule.is_of_commit() => ["wrong commit", "conflicting write"],
             _ => ["wrong read", "conflicting write"],
         },
+        is_of_commit: example.rule.is_of_commit(),
         is_loss: false,
     };
     evidence::add(scene, to, &own, &comparison);

@@ -3,18 +3,22 @@
 //! A search also records its shrunk findings, which `interleavings` reports. This check adds any
 //! failure that none of them stands for, and any loss that PD does not rule out, as a warning.
 
-use crate::checks::{
-    check::{Check, Facts, Outcome, announced},
-    interleavings,
+use crate::{
+    checks::{
+        check::{Check, Outcome, announced},
+        facts::Facts,
+        interleavings,
+    },
+    reading::EventReader,
 };
 use episodes::{FindingReport, Severity, admin::Trace};
 use evidence::{Header, MalformedRecord, Record};
 use findings::Finding;
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 use std::collections::BTreeMap;
 
 /// The name of the check.
-pub const NAME: &str = crate::verdict::Warning::ADMIN;
+pub const NAME: &str = "admin";
 
 #[derive(Default)]
 pub(crate) struct AdminCheck {
@@ -30,28 +34,20 @@ impl AdminCheck {
     }
 }
 
-impl Check for AdminCheck {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, Trace::PROMISE, "a change of the cluster that was read back")
-    }
-
+impl EventReader for AdminCheck {
     fn reads_operations(&self) -> bool {
         false
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
         if !self.is_expected {
             return Ok(());
         }
-        let Some(trace) = evidence::read::<Trace>(event).map_err(|error| error.to_string())? else {
+        let Some(trace) = evidence::read::<Trace>(event)? else {
             return Ok(());
         };
         let (compared, reports) =
-            trace.reports().map_err(|why| MalformedRecord::new::<Trace>(event, why).to_string())?;
+            trace.reports().map_err(|why| MalformedRecord::new::<Trace>(event, why))?;
         // A change that ends its server cannot be read back.
         self.compared += compared + reports.iter().filter(|it| it.crash.is_some()).count() as u64;
         for report in reports {
@@ -61,9 +57,21 @@ impl Check for AdminCheck {
         }
         Ok(())
     }
+}
 
-    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
-        for report in facts.verdict.interleavings.iter().flat_map(|it| &it.findings) {
+impl Check for AdminCheck {
+    type Report = ();
+
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, Trace::PROMISE, "a change of the cluster that was read back")
+    }
+
+    fn finish(mut self, facts: &Facts<'_>) -> Outcome {
+        for report in facts.interleavings.iter().flat_map(|it| &it.findings) {
             self.failures.remove(&identity(report));
         }
         let losses = self.failures.values().filter(|it| !it.severity.is_failure()).count();

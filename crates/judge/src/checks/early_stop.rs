@@ -1,12 +1,16 @@
 //! A run that `--fail-fast` stopped is never valid, even if its whole history has no failure.
 
 use crate::{
-    OPERATIONS, Verdict,
-    checks::check::{Check, Facts, Outcome, missing},
+    checks::{
+        check::{Check, Outcome, missing},
+        facts::Facts,
+        operations::OPERATIONS,
+    },
+    reading::EventReader,
 };
-use evidence::{Header, records::ending::FailedFast};
+use evidence::{Header, MalformedRecord, records::ending::FailedFast};
 use findings::Finding;
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 
 /// The record of a run that stops at this failure. Wrong operations need none, since every longer
 /// history has them too.
@@ -22,7 +26,23 @@ pub(crate) struct StopCheck {
     check: Option<String>,
 }
 
+impl EventReader for StopCheck {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if let Ok(Some(FailedFast { reason, check })) = evidence::read(event) {
+            self.check = check;
+            self.reason = Some(reason);
+        }
+        Ok(())
+    }
+}
+
 impl Check for StopCheck {
+    type Report = ();
+
     fn name(&self) -> &'static str {
         "fail-fast"
     }
@@ -31,20 +51,8 @@ impl Check for StopCheck {
         None
     }
 
-    fn reads_operations(&self) -> bool {
-        false
-    }
-
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let Ok(Some(FailedFast { reason, check })) = evidence::read(event) {
-            self.check = check;
-            self.reason = Some(reason);
-        }
-        Ok(())
-    }
-
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
-        let Verdict { findings, excused, .. } = facts.verdict;
+    fn finish(self, facts: &Facts<'_>) -> Outcome {
+        let Facts { findings, excused, .. } = *facts;
         let has_failed = findings.iter().any(|it| it.severity.is_failure());
         // A crash that was noticed later may have replaced it.
         let mut all = findings.iter().chain(excused);

@@ -2,18 +2,22 @@
 //! invalid, but never valid.
 
 use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing},
+    checks::{
+        check::{Check, Outcome, announced, missing},
+        facts::Facts,
+    },
     measurements::ended_early,
+    reading::EventReader,
 };
 use evidence::{
-    Header, Record,
+    Header, MalformedRecord, Record,
     records::{
         ending::{FaultsStopped, RunEnded},
         tester::TesterFailed,
     },
 };
 use findings::{Finding, Kind};
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 
 /// The name of the check.
 pub const NAME: &str = crate::measurements::ended_early::CHECK;
@@ -33,20 +37,12 @@ pub(crate) struct EndCheck {
     why_failed: Option<String>,
 }
 
-impl Check for EndCheck {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, RunEnded::PROMISE, "the end of the run")
-    }
-
+impl EventReader for EndCheck {
     fn reads_operations(&self) -> bool {
         false
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
         if let Ok(Some(FaultsStopped { reason })) = evidence::read(event) {
             self.why_stopped = Some(reason);
         }
@@ -56,12 +52,24 @@ impl Check for EndCheck {
         self.has_ended |= matches!(evidence::read(event), Ok(Some(RunEnded)));
         Ok(())
     }
+}
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+impl Check for EndCheck {
+    type Report = ();
+
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, RunEnded::PROMISE, "the end of the run")
+    }
+
+    fn finish(self, facts: &Facts<'_>) -> Outcome {
         let is_cut = self.obliged(facts.header).is_some() && !self.has_ended;
         let cut = "the history stops before the end of the run: the tester was killed, or the \
                    file was cut off";
-        let interrupted = facts.verdict.ended_early.and_then(ended_early::finding);
+        let interrupted = facts.workload.ended_early.and_then(ended_early::finding);
         let stopped =
             self.why_stopped.map(|why| missing(format!("stopped injecting faults: {why}")));
         let failed = self.why_failed.as_deref().map(internal_error);

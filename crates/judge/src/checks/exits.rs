@@ -1,15 +1,18 @@
 //! Processes that exited, a cluster that stayed unhealthy, and when each process was absent.
 
 use crate::{
-    Verdict,
-    checks::check::{Check, Facts, Outcome},
-    excuses::{Claim, Premise, absence},
+    checks::{
+        check::{Check, Outcome, SoFar},
+        claim::{Claim, Premise},
+        facts::Facts,
+    },
     measurements::crashes::ServerCrash,
+    reading::EventReader,
+    run_reports::ClusterReport,
 };
-use evidence::Header;
+use evidence::{Header, MalformedRecord};
 use findings::{Finding, Kind, Subject};
-use histories::{EventRef, FaultStep};
-use liveness::Absence;
+use histories::{Attempt, EventRef, FaultStep};
 
 pub(crate) const NAME: &str = "processes";
 
@@ -19,7 +22,22 @@ pub(crate) struct ExitCheck {
     unhealthy_ns: u64,
 }
 
+impl EventReader for ExitCheck {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if event.observed(&FaultStep::Unhealthy).is_some() {
+            self.unhealthy_ns = event.time_ns;
+        }
+        Ok(())
+    }
+}
+
 impl Check for ExitCheck {
+    type Report = ();
+
     fn name(&self) -> &'static str {
         NAME
     }
@@ -28,25 +46,14 @@ impl Check for ExitCheck {
         None
     }
 
-    fn reads_operations(&self) -> bool {
-        false
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Copy(self.clone()))
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if event.observed(&FaultStep::Unhealthy).is_some() {
-            self.unhealthy_ns = event.time_ns;
-        }
-        Ok(())
-    }
-
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        Some(Box::new(self.clone()))
-    }
-
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn finish(self, facts: &Facts<'_>) -> Outcome {
         // No exit accounts for another process that hangs.
-        let hangs = facts.verdict.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty());
-        Outcome::claiming(findings(facts.verdict, Kind::Unhealthy).into_iter().map(|it| {
+        let hangs = facts.cluster.unhealthy.as_ref().is_some_and(|it| !it.paused.is_empty());
+        Outcome::claiming(findings(facts.cluster, Kind::Unhealthy).into_iter().map(|it| {
             let may_follow = it.kind == Kind::Unhealthy && !hangs;
             Claim::new(it, may_follow.then_some(Premise::NoLoss { at_ns: self.unhealthy_ns }))
         }))
@@ -54,16 +61,16 @@ impl Check for ExitCheck {
 }
 
 /// Returns the findings of a run's exits, and one of this kind if it stayed unhealthy.
-pub(crate) fn findings(measured: &Verdict, kind: Kind) -> Vec<Finding> {
-    let exits = &measured.ended_by_themselves;
+pub(crate) fn findings(cluster: &ClusterReport, kind: Kind) -> Vec<Finding> {
+    let exits = &cluster.exits;
     let others = exits.iter().filter(|it| it.finding().is_none()).map(|it| {
         Finding::new(Kind::Exit, "unexpected exit", it.reason())
             .about(Some(Subject::Process(it.process.clone())))
             .at(Some(it.at_ns))
     });
     let unhealthy =
-        measured.not_whole.as_ref().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
-    measured.crashes.iter().map(of_crash).chain(others).chain(unhealthy).collect()
+        cluster.unhealthy.as_ref().map(|it| Finding::new(kind, "unhealthy cluster", it.reason()));
+    cluster.crashes.iter().map(of_crash).chain(others).chain(unhealthy).collect()
 }
 
 fn of_crash(crash: &ServerCrash) -> Finding {
@@ -77,12 +84,4 @@ fn of_crash(crash: &ServerCrash) -> Finding {
         .about(Some(Subject::Process(crash.process.clone())))
         .at(Some(crash.at_ns))
         .shown_by(crash.diagnosis.message.iter().cloned().collect())
-}
-
-impl Facts<'_> {
-    /// When each process that exited was gone. An exit is a finding of its own, and a stall that
-    /// it explains proves nothing more.
-    pub(crate) fn exits(&self) -> impl Iterator<Item = Absence> {
-        self.verdict.ended_by_themselves.iter().map(|it| absence(it, self.restarts_stores))
-    }
 }

@@ -5,15 +5,19 @@
 //! `sequence-failed` for their findings.
 
 use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing, vacuous},
-    excuses::{Claim, Premise},
+    checks::{
+        check::{Check, Outcome, SoFar, announced, missing, vacuous},
+        claim::{Claim, Premise},
+        facts::Facts,
+        search_report::Interleavings,
+    },
     measurements::traffic::Window,
-    verdict::Interleavings,
+    reading::EventReader,
 };
 use episodes::{Finding, FindingReport, Severity, Totals, admin::AdminFinding, raw::RawFinding};
 use evidence::{Header, MalformedRecord, Promise, records::searches::SearchEnded};
 use findings::{Kind, Requested, Status, Subject, Topic};
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the check.
@@ -67,7 +71,19 @@ impl InterleavingFinder {
     }
 }
 
+impl EventReader for InterleavingFinder {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if self.is_expected { self.read(event) } else { Ok(()) }
+    }
+}
+
 impl Check for InterleavingFinder {
+    type Report = Option<Interleavings>;
+
     fn name(&self) -> &'static str {
         self.name
     }
@@ -78,23 +94,15 @@ impl Check for InterleavingFinder {
             .find_map(|promise| announced(header, promise, "the end of every episode"))
     }
 
-    fn reads_operations(&self) -> bool {
-        false
-    }
-
     fn restarts_stores(&self) -> bool {
         self.is_expected
     }
 
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        self.is_expected.then(|| Box::new(self.clone()) as _)
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        self.is_expected.then(|| SoFar::Copy(self.clone()))
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if self.is_expected { self.read(event).map_err(|error| error.to_string()) } else { Ok(()) }
-    }
-
-    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
+    fn finish(self, _: &Facts<'_>) -> Outcome<Self::Report> {
         if !self.is_expected {
             return Outcome::default();
         }
@@ -114,9 +122,7 @@ impl Check for InterleavingFinder {
         let totals = self.ended.clone().unwrap_or_default().totals;
         let mut outcome = Outcome::claiming(found).covering("episodes", totals.episodes);
         outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
-        outcome.reporting(|verdict| {
-            verdict.interleavings = Some(Interleavings { totals, findings: reports });
-        })
+        outcome.with_report(Some(Interleavings { totals, findings: reports }))
     }
 }
 

@@ -1,21 +1,26 @@
-//! Every check of a history. Each implements `Check` (`check.rs`), and is listed in `all`.
+//! Every check of a history. Each implements `Check` (`check.rs`), and has one entry in the list below.
 
 pub mod admin;
 pub mod audit;
 pub mod change_feed;
 pub(crate) mod check;
+pub(crate) mod claim;
 pub mod client;
 pub(crate) mod early_stop;
 pub(crate) mod end;
 pub(crate) mod exits;
 pub(crate) mod expiry;
+pub(crate) mod facts;
 pub mod former_leaders;
 pub(crate) mod guarantees;
 pub mod interleavings;
+mod key_count;
 mod key_kind;
+mod list;
 pub mod lock_waits;
 pub mod majority;
 pub(crate) mod observers;
+mod operation_kinds;
 pub mod operations;
 pub(crate) mod paused_count;
 pub mod progress;
@@ -23,49 +28,68 @@ pub mod promises;
 pub mod range_deletes;
 pub(crate) mod replicas;
 pub mod requests;
+pub mod search_report;
 pub mod suspensions;
 #[cfg(test)]
 pub(crate) mod tests;
 pub(crate) mod vacuity;
 
-use check::Check;
-use evidence::Header;
-use std::path::Path;
+use crate::measurements::{
+    endless_calls::EndlessCalls, experiment::ExperimentResult, recovery::Recovery,
+    timestamps::TimestampsJudged, transactions::TransactionsSeen,
+};
+use evidence::records::{key_counts::KeyCounts, observers::ObserverReport};
+use findings::Requested;
+use histories::fault::ReplicaComparison;
+use list::check_list;
 
-/// Returns every check of a history. Among findings of equal rank, earlier checks come first.
-pub(crate) fn all(header: &Header, history: &Path) -> Vec<Box<dyn Check>> {
-    vec![
-        Box::new(operations::CHECK),
-        Box::new(expiry::ExpiryCheck::of(header)),
-        Box::new(majority::MajorityCheck::of(header, history)),
-        Box::new(former_leaders::FormerLeaders::default()),
-        Box::new(exits::ExitCheck::default()),
-        Box::new(guarantees::SCENARIO),
-        Box::new(guarantees::RECOVERY),
-        Box::new(guarantees::CLIENT_CALLS),
-        Box::new(guarantees::TIMESTAMPS),
-        Box::new(vacuity::TRAFFIC),
-        Box::new(vacuity::FAULTS),
-        Box::new(vacuity::KEY_COUNT),
-        Box::new(paused_count::PausedCount::of(header)),
-        Box::new(guarantees::TRANSACTIONS),
-        Box::new(vacuity::MODES),
-        Box::new(replicas::CHECK),
-        Box::new(interleavings::InterleavingFinder::of(header)),
-        Box::new(admin::AdminCheck::of(header)),
-        Box::new(observers::ReportFinder::of_raft_faults(header)),
-        Box::new(observers::ReportFinder::of_read_paths(header)),
-        Box::new(range_deletes::RangeDeleteCheck::default()),
-        Box::new(lock_waits::LockWaitCheck::default()),
-        Box::new(progress::LivenessCheck::default()),
-        Box::new(audit::AuditCheck::default()),
-        Box::new(client::ClientCheck::default()),
-        Box::new(end::EndCheck::default()),
+// A check can read the results of those above it. Among findings of equal rank, theirs come first.
+check_list! {
+    pub struct Reports;
+
+    pub(crate) fn all(header, history) {
+        operations::CHECK;
+        expiry::ExpiryCheck::of(header);
+        majority::MajorityCheck::of(header, history)
+            => majority: majority::MajorityReport as "uncertain-requests";
+        former_leaders::FormerLeaders::default();
+        exits::ExitCheck::default();
+        guarantees::ScenarioCheck::of(header) => scenario: Vec<ExperimentResult> as "experiment";
+        guarantees::RecoveryCheck::default() => recovery: Option<Recovery> as "recovery";
+        guarantees::ClientCallCheck::of(header)
+            => endless_calls: Vec<EndlessCalls> as "endless-calls";
+        guarantees::TimestampCheck::default()
+            => timestamps: Option<TimestampsJudged> as "timestamps";
+        vacuity::TRAFFIC;
+        vacuity::FAULTS;
+        key_count::KeyCountCheck::of(header) => key_counts: KeyCounts as Required "key-counts";
+        paused_count::PausedCount::of(header);
+        guarantees::TransactionCheck::of(header)
+            => transactions: Option<TransactionsSeen> as "transactions";
+        vacuity::MODES;
+        replicas::ReplicaCheck::default()
+            => replica_comparison: Option<ReplicaComparison> as "replica-comparison";
+        interleavings::InterleavingFinder::of(header)
+            => interleavings: Option<search_report::Interleavings> as "interleavings";
+        admin::AdminCheck::of(header);
+        observers::ReportFinder::of_raft_faults(header)
+            => raft_faults: Option<ObserverReport> as "raft-faults";
+        observers::ReportFinder::of_read_paths(header)
+            => read_paths: Option<ObserverReport> as "read-paths";
+        range_deletes::RangeDeleteCheck::default();
+        lock_waits::LockWaitCheck::default()
+            => lock_waits: Option<lock_waits::LockWaits> as "lock-waits";
+        progress::LivenessCheck::default() => liveness: Option<liveness::Liveness> as "liveness";
+        audit::AuditCheck::default() => audit: Option<audit::Audit> as "audit";
+        client::ClientCheck::default();
+        end::EndCheck::default();
         // It needs to know whether the history is whole.
-        Box::new(change_feed::FeedCheck::of(header, history)),
-        Box::new(suspensions::SuspensionCheck),
-        Box::new(early_stop::StopCheck::default()),
+        change_feed::FeedCheck::of(header, history)
+            => change_feed: Option<change_feed::FeedReport> as "change-feed";
+        suspensions::SuspensionCheck
+            => suspensions: suspensions::SuspensionReport as "suspensions-ns";
+        early_stop::StopCheck::default();
         // It reads the results of all others.
-        Box::new(requests::RequestCheck::default()),
-    ]
+        requests::RequestCheck::default() => lacks: Vec<Requested> as "lacks";
+    }
 }

@@ -2,24 +2,24 @@
 //!
 //! Thousands of keys may fail alike. One finding stands for all of one name on one kind of key.
 
-use crate::{
-    OPERATIONS,
-    checks::{
-        check::{OfFacts, Outcome},
-        key_kind::KeyKind,
-    },
+use crate::checks::{
+    check::{OfFacts, Outcome},
+    key_kind::KeyKind,
 };
-use checker::{AnomalyKind, FindingKind, HistoryVerdict, KeyCount, Validity};
+use checker::{AnomalyKind, FindingKind, HistoryVerdict, KeyCount, OperationCounts, Validity};
 use findings::{Finding, Kind, Subject};
 use histories::jsonl::Text;
 use std::collections::BTreeSet;
+
+/// The name of the check of the clients' operations.
+pub const OPERATIONS: &str = "operations";
 
 pub(crate) const CHECK: OfFacts = OfFacts {
     name: OPERATIONS,
     obliged: |_| None,
     outcome: |facts| {
-        let count = facts.verdict.operation_count();
-        Outcome::of(findings(&facts.verdict.checked)).covering("operations", count)
+        let OperationCounts { ok, fail, info } = facts.checked.operations;
+        Outcome::of(findings(facts.checked)).covering("operations", ok + fail + info)
     },
 };
 

@@ -4,11 +4,15 @@
 //! This check demands that it happened. A wrong count is found by the check of the operations.
 
 use crate::{
-    checks::check::{Check, Facts, Outcome, vacuous},
+    checks::{
+        check::{Check, Outcome, vacuous},
+        facts::Facts,
+    },
     measurements::key_count::CountFinder,
+    reading::EventReader,
 };
-use evidence::{Header, records::key_counts::KeyCounts};
-use histories::{EventRef, FaultStep, WhatRef, cluster_sample::ProcessWord};
+use evidence::{Header, MalformedRecord, records::key_counts::KeyCounts};
+use histories::{Attempt, EventRef, FaultStep, WhatRef, cluster_sample::ProcessWord};
 use plan::workload::key_range::CountedRange;
 
 /// The name of the check.
@@ -30,20 +34,12 @@ impl PausedCount {
     }
 }
 
-impl Check for PausedCount {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        header.paused_count.is_present().then_some("both counts of the keys during a pause")
-    }
-
+impl EventReader for PausedCount {
     fn reads_operations(&self) -> bool {
         self.range.is_some()
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
         let (Some(range), None) = (&self.range, self.counts) else { return Ok(()) };
         match event.what {
             WhatRef::FaultComplete(it) if it.step == FaultStep::Pause => {
@@ -63,8 +59,20 @@ impl Check for PausedCount {
         }
         Ok(())
     }
+}
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+impl Check for PausedCount {
+    type Report = ();
+
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        header.paused_count.is_present().then_some("both counts of the keys during a pause")
+    }
+
+    fn finish(self, facts: &Facts<'_>) -> Outcome {
         let Some((before, after)) = self.counts else {
             let uncounted = |_| vacuous("the keys were not counted while stores were paused");
             return Outcome::of(self.obliged(facts.header).map(uncounted));

@@ -1,9 +1,15 @@
 //! A transactional range delete removes every version and lock inside its range, and nothing outside.
 
-use crate::checks::check::{Check, Facts, Found as FoundSoFar, Outcome, announced, violation};
-use evidence::{Header, Record};
+use crate::{
+    checks::{
+        check::{Check, Outcome, SoFar, announced, violation},
+        facts::Facts,
+    },
+    reading::EventReader,
+};
+use evidence::{Header, MalformedRecord, Record};
 use findings::Finding;
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 use transactions::evidence::{DeletedRange, Found, KeyAfterwards, is_undetermined};
 
 /// The name of the check.
@@ -38,23 +44,13 @@ fn flaw(DeletedRange { start, end, error, keys }: &DeletedRange) -> Option<Strin
     Some(format!("the delete of the range from {start} to {end} {flaw}"))
 }
 
-impl Check for RangeDeleteCheck {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, DeletedRange::PROMISE, "a completed range delete")
-    }
-
+impl EventReader for RangeDeleteCheck {
     fn reads_operations(&self) -> bool {
         false
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let Some(deleted) =
-            evidence::read::<DeletedRange>(event).map_err(|error| error.to_string())?
-        {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if let Some(deleted) = evidence::read::<DeletedRange>(event)? {
             self.ranges += 1;
             self.locks += deleted.keys.iter().filter(|it| it.was_locked).count() as u64;
             let flaw = flaw(&deleted).filter(|_| self.findings.len() < FINDINGS_MAX);
@@ -63,12 +59,24 @@ impl Check for RangeDeleteCheck {
         }
         Ok(())
     }
+}
 
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        Some(Box::new(FoundSoFar(NAME, self.findings.clone())))
+impl Check for RangeDeleteCheck {
+    type Report = ();
+
+    fn name(&self) -> &'static str {
+        NAME
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, DeletedRange::PROMISE, "a completed range delete")
+    }
+
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Findings(self.findings.clone()))
+    }
+
+    fn finish(self, _: &Facts<'_>) -> Outcome {
         Outcome::of(self.findings)
             .covering("ranges", self.ranges)
             .covering("locks in them", self.locks)

@@ -4,61 +4,89 @@
 //! unknown at best.
 
 use crate::{
-    checks::check::{Check, Facts, Outcome, announced, missing},
-    excuses::{Claim, Premise},
+    checks::{
+        check::{Check, Outcome, announced, missing},
+        claim::{Claim, Premise},
+        facts::Facts,
+    },
+    reading::EventReader,
+    report::{Report, RunPart},
 };
-use evidence::{Header, Promise};
+use evidence::{Header, MalformedRecord, Promise, quoted};
 use findings::{Finding, Kind};
 use histories::{
-    EventRef, FaultStep,
+    Attempt, EventRef, FaultStep,
     fault::{ReplicaComparison, field},
 };
 
-pub(crate) const CHECK: ReplicaCheck = ReplicaCheck { is_damaged: false };
+const NAME: &str = "replicas";
 
 /// The check of the comparison of replicas.
+#[derive(Default)]
 pub(crate) struct ReplicaCheck {
+    comparison: Option<ReplicaComparison>,
     is_damaged: bool,
 }
 
+impl EventReader for ReplicaCheck {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        let Some(step) = event.observed(&FaultStep::ReplicaComparison) else { return Ok(()) };
+        let Some(mut comparison) = step.get(field::COMPARISON) else {
+            self.is_damaged = true;
+            return Ok(());
+        };
+        for range in &mut comparison.not_compared {
+            range.reason = quoted(&range.reason);
+        }
+        add(self.comparison.get_or_insert_default(), comparison);
+        Ok(())
+    }
+}
+
 impl Check for ReplicaCheck {
+    type Report = Option<ReplicaComparison>;
+
     fn name(&self) -> &'static str {
-        "replicas"
+        NAME
     }
 
     fn obliged(&self, header: &Header) -> Option<&'static str> {
         announced(header, Promise::REPLICA_COMPARISON, "the comparison of replicas")
     }
 
-    fn reads_operations(&self) -> bool {
-        false
-    }
-
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        let seen = event.observed(&FaultStep::ReplicaComparison);
-        self.is_damaged |= seen.is_some_and(|it| it.get(field::COMPARISON).is_none());
-        Ok(())
-    }
-
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
-        let mut outcome = outcome(facts);
-        outcome
-            .findings
-            .extend(self.is_damaged.then(|| missing("a comparison of replicas is malformed")));
-        outcome
+    fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report> {
+        let Self { comparison, is_damaged } = self;
+        let mut outcome = comparison.as_ref().map_or_default(|compared| outcome(compared, facts));
+        if is_damaged {
+            outcome.findings.push(missing("a comparison of replicas is malformed"));
+        }
+        outcome.with_report(comparison)
     }
 }
 
-fn outcome(facts: &Facts<'_>) -> Outcome {
-    let Some(comparison) = facts.verdict.replica_comparison.as_ref() else {
-        return Outcome::default();
-    };
+impl Report for ReplicaComparison {
+    fn merge(&mut self, next: &Self, _: &RunPart) {
+        add(self, next.clone());
+    }
+}
+
+fn add(whole: &mut ReplicaComparison, mut next: ReplicaComparison) {
+    whole.before_catching_up.append(&mut next.before_catching_up);
+    whole.before_catching_up.truncate(ReplicaComparison::BEFORE_CATCHING_UP_MAX);
+    whole.add(next);
+}
+
+fn outcome(comparison: &ReplicaComparison, facts: &Facts<'_>) -> Outcome {
     let mut stores = std::collections::BTreeSet::new();
     let unread = comparison.not_compared.iter().filter(|it| stores.insert(it.store));
     let claim = |sentence: String, store: Option<u64>| {
         // A store's exit is a finding already, even if PD has not noticed it by the end of the run.
         let own = store.map(|store| Premise::StoreUp { store });
-        let is_first = Premise::NoFinding(|it| it.check == CHECK.name());
+        let is_first = Premise::NoFinding(|it| it.check == NAME);
         let premises = [Premise::Healthy, is_first, Premise::FINAL_READS];
         Claim::new(missing(sentence), own.into_iter().chain(premises))
     };

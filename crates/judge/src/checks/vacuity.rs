@@ -4,8 +4,10 @@
 //! attempts failed, `client` finds that, and these findings are dismissed.
 
 use crate::{
-    checks::check::{FRUITLESS_ATTEMPTS, Facts, OfFacts, Outcome, missing, never_worked, vacuous},
-    excuses::{Claim, Premise},
+    checks::{
+        check::{FRUITLESS_ATTEMPTS, OfFacts, Outcome, missing, never_worked, vacuous},
+        facts::Facts,
+    },
     measurements::traffic::OutcomeCounts,
 };
 use histories::fault::ModeEffect;
@@ -26,12 +28,6 @@ pub(crate) const FAULTS: OfFacts = OfFacts {
     name: "faults",
     obliged: |header| header.has_faults().then_some("a confirmed fault"),
     outcome: faults,
-};
-
-pub(crate) const KEY_COUNT: OfFacts = OfFacts {
-    name: "key-count",
-    obliged: |header| header.key_count.is_present().then_some("both counts of the keys"),
-    outcome: key_count,
 };
 
 pub(crate) const MODES: OfFacts = OfFacts {
@@ -71,30 +67,20 @@ fn traffic(Facts { header, traffic, .. }: &Facts<'_>) -> Outcome {
     Outcome::of(reasons.into_iter().map(vacuous)).covering("successes", ok)
 }
 
-fn faults(Facts { header, verdict, traffic, .. }: &Facts<'_>) -> Outcome {
-    let confirmed = verdict.confirmed_faults().count() as u64;
+fn faults(Facts { header, nemesis, traffic, .. }: &Facts<'_>) -> Outcome {
+    let confirmed = nemesis.confirmed().count() as u64;
     let reason = if confirmed == 0 {
         Some("no fault was confirmed")
     } else {
         // A fault that leaves no majority allows no success until it is healed.
-        let is_idle = !verdict.confirmed_faults().any(|it| traffic.exercises(it.seen.window()));
+        let is_idle = !nemesis.confirmed().any(|it| traffic.exercises(it.seen.window()));
         is_idle.then_some("no fault had both a request during it and a success during or after it")
     };
     Outcome::of(reason.filter(|_| header.has_faults()).map(vacuous)).covering("faults", confirmed)
 }
 
-fn key_count(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
-    let counts = [verdict.key_counts.before, verdict.key_counts.after];
-    let is_unfinished = header.key_count.is_present() && counts.contains(&None);
-    let unfinished = "the key count did not finish, so lost keys could go undetected";
-    Outcome::claiming(
-        is_unfinished.then(|| Claim::new(missing(unfinished), [Premise::FINAL_READS])),
-    )
-    .covering("counts", counts.iter().flatten().count() as u64)
-}
-
-fn modes(Facts { header, verdict, .. }: &Facts<'_>) -> Outcome {
-    let seen = &verdict.modes;
+fn modes(Facts { header, cluster, .. }: &Facts<'_>) -> Outcome {
+    let seen = &cluster.modes;
     let unused = seen.iter().filter(|mode| mode.times == 0);
     // A replica rightly refuses every stale read that is newer than its safe-ts.
     let staleness = header.read_staleness_ms();

@@ -239,12 +239,13 @@ impl RunCoverage {
 
     /// Adds another part of the run.
     pub(crate) fn merge(&mut self, other: &Self) {
-        add_counts(&mut self.cells, &other.cells);
-        for (fault, events) in &other.server_events {
+        let Self { cells, sometimes, server_events, lease } = other;
+        add_counts(&mut self.cells, cells);
+        for (fault, events) in server_events {
             add_counts(self.server_events.entry(fault.clone()).or_default(), events);
         }
-        self.lease = self.lease.or(other.lease);
-        for (situation, reached) in &other.sometimes {
+        self.lease = self.lease.or(*lease);
+        for (situation, reached) in sometimes {
             *self.sometimes.entry(*situation).or_default() |= reached;
         }
     }

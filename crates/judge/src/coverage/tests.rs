@@ -29,7 +29,7 @@ fn logged(lines: &[(u64, Value, &str, &str, Value)], samples: &[Value], log: &st
         std::fs::write(run.path().join(name), lines.concat()).expect("written");
     }
     let judged = check_history(&run.path().join("history.jsonl"), &Judging::default());
-    judged.expect("well-formed").coverage.clone()
+    judged.expect("well-formed").nemesis.coverage.clone()
 }
 
 fn sample(ms: u64, region: &Value) -> Value {

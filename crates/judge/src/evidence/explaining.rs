@@ -3,9 +3,9 @@
 //! A short history is gathered while it is checked. A longer one is read again if it has failed:
 //! whole if that takes little memory, or else only its invalid keys and a sample of the others.
 
-use crate::{JudgeError, OPERATIONS, Verdict, input::Input};
+use crate::{JudgeError, OPERATIONS, Verdict, input::Input, reading::EventReader};
 use checker::{Collector, History, HistoryVerdict, KeyVerdict, Options, Validity, trace::KeyTrace};
-use evidence::{Header, header::Ask};
+use evidence::{Header, MalformedRecord, header::Ask};
 use explain::{
     Case, Explanation, TransactionLog,
     timeline::{Recording, Timeline},
@@ -40,6 +40,20 @@ pub(crate) struct Gathered {
     is_of_checked_keys: bool,
 }
 
+impl EventReader for Gathered {
+    fn observe(
+        &mut self,
+        event: EventRef<'_>,
+        attempts: &[Attempt],
+    ) -> Result<(), MalformedRecord> {
+        if !self.is_cut || event.process == Process::Nemesis {
+            self.keep(event, attempts);
+            self.is_cut |= self.recording.operation_count() > self.operations_max;
+        }
+        Ok(())
+    }
+}
+
 impl Gathered {
     /// Begins the first reading of a history.
     pub fn of(input: Input<'_>) -> Self {
@@ -47,14 +61,6 @@ impl Gathered {
             && input.path.metadata().is_ok_and(|it| it.is_dir() || it.len() > LARGE_BYTES);
         let operations_max = if is_large { OPERATIONS_KEPT } else { OPERATIONS_MAX };
         Self { operations_max, ..Self::default() }
-    }
-
-    /// Takes an event of the first reading.
-    pub fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
-        if !self.is_cut || event.process == Process::Nemesis {
-            self.keep(event, attempts);
-            self.is_cut |= self.recording.operation_count() > self.operations_max;
-        }
     }
 
     /// Reads the keys that the checker needs again, together with all that explaining will need.
@@ -128,6 +134,7 @@ pub(crate) fn add(
         return Timeline::default();
     }
     let differences = run
+        .reports
         .replica_comparison
         .iter()
         .flat_map(|it| it.differences.iter().chain(&it.before_catching_up));
@@ -150,7 +157,8 @@ pub(crate) fn add(
     gathered.transactions.is_two_phase = is_two_phase(header);
     gathered.transactions.has_initial_value = input.judging.initial.is_some();
     gathered.transactions.missing_commits = run
-        .transaction_evidence
+        .evidence
+        .transactions
         .iter()
         .flat_map(crate::measurements::transaction_evidence::Evidence::missing_commits)
         .collect();
@@ -249,7 +257,7 @@ impl Verdict {
     /// Returns true if the history's times are more than the order of its lines.
     pub fn has_clock(&self) -> bool {
         let lines = 2 * (self.operation_count() + 1);
-        !self.lacks_times && self.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX)
+        !self.import.lacks_times && self.workload.ended_ns.is_none_or(|ns| ns > lines * LINE_NS_MAX)
     }
 
     fn case<'a>(
@@ -270,8 +278,8 @@ impl Verdict {
             requests: files.map(|run| run as &dyn explain::RequestRecord),
             timeline,
             has_clock: self.has_clock(),
-            comparison: self.replica_comparison.as_ref(),
-            ended_ns: self.ended_ns,
+            comparison: self.reports.replica_comparison.as_ref(),
+            ended_ns: self.workload.ended_ns,
         }
     }
 }

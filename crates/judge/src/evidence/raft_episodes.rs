@@ -2,13 +2,16 @@
 //!
 //! Clients' anomalies are found only after the run, so the history records when each episode began.
 
-use crate::Verdict;
+use crate::{Verdict, reading::EventReader};
 use checker::FindingRole;
-use evidence::records::{
-    observers::{ObserverFinding, ObserverFindingKind},
-    raft_episode::{RaftEpisode, described},
+use evidence::{
+    MalformedRecord,
+    records::{
+        observers::{ObserverFinding, ObserverFindingKind},
+        raft_episode::{RaftEpisode, described},
+    },
 };
-use histories::{EventRef, jsonl::Text};
+use histories::{Attempt, EventRef, jsonl::Text};
 
 /// Collects the episodes, each with the time of its beginning.
 #[derive(Debug, Default)]
@@ -33,13 +36,26 @@ impl<'a> Anomaly<'a> {
                 observed_ns: observer.and_then(|it| it.finish_ns).unwrap_or(finding.invoke_ns),
             });
         }
-        let evidence = judged.transaction_evidence.first()?;
+        let evidence = judged.evidence.transactions.first()?;
         let mut times: Vec<u64> =
             evidence.transactions.iter().map(|it| it.finish_ns.unwrap_or(it.invoke_ns)).collect();
         times.sort_unstable();
         let observed_ns = times.pop()?;
         let written_ns = times.pop().unwrap_or(observed_ns);
         Some(Self { key: evidence.keys.first()?, written_ns, observed_ns })
+    }
+}
+
+impl EventReader for EpisodeFinder {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if let Some(episode) = evidence::read(event)? {
+            self.0.push((event.time_ns, episode));
+        }
+        Ok(())
     }
 }
 
@@ -55,22 +71,14 @@ impl EpisodeFinder {
         episodes.split_off(begun.saturating_sub(2))
     }
 
-    /// The error says why the event is malformed.
-    pub(crate) fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if let Some(episode) = evidence::read(event).map_err(|error| error.to_string())? {
-            self.0.push((event.time_ns, episode));
-        }
-        Ok(())
-    }
-
     pub(crate) fn finish(self, judged: &mut Verdict) {
         if judged.checked.validity != checker::Validity::Invalid {
             return;
         }
         let Some(anomaly) = Anomaly::first_of(judged) else { return };
         let (episodes, key) = (self.around(&anomaly), anomaly.key.clone());
-        let Some(report) = &mut judged.raft_faults else { return };
-        judged.raft_episodes = episodes.iter().map(|it| it.1.steps.clone()).collect();
+        let Some(report) = &mut judged.reports.raft_faults else { return };
+        judged.evidence.raft_episodes = episodes.iter().map(|it| it.1.steps.clone()).collect();
         // A finding of the proxy has the same steps, and the messages too.
         if report.findings.is_empty() && !episodes.is_empty() {
             let line = |(began_ns, it): &&(u64, RaftEpisode)| {
@@ -106,8 +114,8 @@ mod tests {
         std::fs::write(file.path(), lines.join("\n") + "\n").expect("written");
         let assessed = crate::check_history(file.path(), &crate::Judging::default());
         let verdict = assessed.expect("well formed");
-        assert_eq!(json!(verdict.raft_episodes), json!([["split", {"wait": 10}]]));
-        let findings = verdict.raft_faults.expect("a report").findings;
+        assert_eq!(json!(verdict.evidence.raft_episodes), json!([["split", {"wait": 10}]]));
+        let findings = verdict.reports.raft_faults.expect("a report").findings;
         assert_eq!(findings[0].evidence, ["from 0.0 s: split; wait 10"]);
     }
 

@@ -44,7 +44,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
     let is_stderr = is_of_client && finding.kind == Kind::Crash;
     let kind = if is_stderr { DetailKind::Stderr } else { DetailKind::Other };
     let is_of_locks = finding.check == crate::checks::lock_waits::NAME;
-    let mut episodes = run.interleavings.iter().flat_map(|search| &search.findings);
+    let mut episodes = run.reports.interleavings.iter().flat_map(|search| &search.findings);
     let episode = episodes.find(|report| finding.subject == Some(Subject::Episode(report.number)));
     let mut it = Trouble {
         finding,
@@ -64,17 +64,19 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         Some(it.at_ns) == finding.at_ns
             && finding.subject == Some(Subject::Process(it.process.clone()))
     };
-    let mut violations = run.liveness.iter().flat_map(|it| &it.violations);
+    let mut violations = run.reports.liveness.iter().flat_map(|it| &it.violations);
     let mut feeds = run
-        .feed_evidence
+        .reports
+        .change_feed
         .iter()
+        .flat_map(|feed| &feed.evidence)
         .filter(|_| finding.check == evidence::records::observers::CHANGE_FEED);
     if is_of_client {
         it.evidence = Evidence::Client;
         if finding.kind == Kind::Stall && finding.name == crate::checks::client::NAME {
             it.plain_name = "client does not recover".into();
         }
-    } else if let Some(crash) = run.crashes.iter().find(is_own) {
+    } else if let Some(crash) = run.cluster.crashes.iter().find(is_own) {
         let exit = exit(run, crash);
         let logged = ServerCrash { at_ns: exit.logged_ns(timeline), ..crash.clone() };
         (it.sentence, it.details) = (Some(logged.reason()), of_crash(&logged));
@@ -82,7 +84,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
     } else if let Some(violation) = violations.find(|it| is_of(it, finding)) {
         add_violation(&mut it, violation);
     } else if let Some(served) =
-        run.served_without_majority.iter().find(|it| it.identity == finding.identity)
+        run.reports.majority.violations.iter().find(|it| it.identity == finding.identity)
     {
         it.evidence = Evidence::Served(served);
     } else if let Some(feed) = feeds.find(|it| it.name == finding.name) {
@@ -90,7 +92,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
     } else if let Some(evidence) = of_episode(run, finding) {
         it.evidence = evidence;
     } else if finding.kind == Kind::Timestamps {
-        let first = run.timestamps.as_ref().and_then(|it| it.examples.first());
+        let first = run.reports.timestamps.as_ref().and_then(|it| it.examples.first());
         let times =
             first.map(|it| Evidence::Timestamps { correct_ns: it.earlier.0, wrong_ns: it.given.1 });
         it.evidence = times.unwrap_or(Evidence::None);
@@ -101,7 +103,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
 }
 
 fn of_episode(run: &Verdict, finding: &Finding) -> Option<Evidence<'static>> {
-    let report = run.interleavings.as_ref()?.findings.iter().find(|report| {
+    let report = run.reports.interleavings.as_ref()?.findings.iter().find(|report| {
         finding.subject == Some(Subject::Episode(report.number))
             && finding.sentence == report.sentence
     })?;
@@ -171,7 +173,7 @@ fn add_other_stall(to: &mut Trouble<'_>, run: &Verdict, timeline: &Timeline) {
     };
     to.plain_name = plain_name;
     to.region = to.region.or(named.region);
-    let Some(until_ns) = to.finding.at_ns.or(run.ended_ns) else { return };
+    let Some(until_ns) = to.finding.at_ns.or(run.workload.ended_ns) else { return };
     let earlier = timeline.events().iter().filter(|it| it.at_ns <= until_ns && it.fault.is_some());
     let healed_ns = earlier.map(|it| it.at_ns).next_back().filter(|_| *kind == Kind::NotRecovered);
     let since_ns = healed_ns.unwrap_or(until_ns.saturating_sub(ASSUMED_NS));
@@ -182,7 +184,7 @@ fn add_other_stall(to: &mut Trouble<'_>, run: &Verdict, timeline: &Timeline) {
 
 fn exit<'a>(run: &'a Verdict, crash: &'a ServerCrash) -> Exit<'a> {
     let store = |process: &String| {
-        run.ended_by_themselves.iter().find(|it| it.process == *process).and_then(|it| it.store)
+        run.cluster.exits.iter().find(|it| it.process == *process).and_then(|it| it.store)
     };
     let others = crash.processes.iter().filter(|it| **it != crash.process).filter_map(store);
     Exit {

@@ -133,7 +133,9 @@ impl Operations<'_> {
 
 /// Gives the reports of episodes the excuses of their findings.
 fn update_episodes(verdict: &mut Verdict) {
-    let Some(reports) = verdict.interleavings.as_mut().map(|it| &mut it.findings) else { return };
+    let Some(reports) = verdict.reports.interleavings.as_mut().map(|it| &mut it.findings) else {
+        return;
+    };
     let of_episodes = verdict.findings.iter().filter(|it| it.kind == Kind::Episode);
     for (report, finding) in reports.iter_mut().zip(of_episodes) {
         report.known.clone_from(&finding.known);
@@ -152,8 +154,10 @@ fn update_episodes(verdict: &mut Verdict) {
 /// A replay, unlike a search, also has its failed episodes in the history, where the checker finds
 /// their wrong data again. If all of that is known, and one cause is in every episode, it explains
 /// these too, unless they show a value that no outcome of a transaction could give.
-fn trace_replayed(Verdict { findings, interleavings, .. }: &mut Verdict) {
-    let Some(run) = interleavings.as_ref().filter(|it| it.totals.situations == 0) else { return };
+fn trace_replayed(Verdict { findings, reports, .. }: &mut Verdict) {
+    let Some(run) = reports.interleavings.as_ref().filter(|it| it.totals.situations == 0) else {
+        return;
+    };
     let wrong = run.findings.iter().filter(|it| it.severity == episodes::Severity::WrongData);
     let mut everywhere = wrong.clone().filter(|it| it.episodes == run.totals.episodes);
     if wrong.clone().all(|it| it.known.is_some())

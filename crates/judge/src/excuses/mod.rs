@@ -14,9 +14,12 @@ mod premises;
 mod tests;
 
 pub(crate) use causes::Operations;
-pub(crate) use premises::{Claim, Premise, absence};
 
-use crate::{Verdict, measurements::traffic::awake::Suspensions, verdict::LockWaits};
+use crate::{
+    Verdict,
+    checks::{claim::Claim, lock_waits},
+    measurements::traffic::awake::Suspensions,
+};
 use evidence::Header;
 use findings::{
     Finding, Kind, Severity,
@@ -42,7 +45,8 @@ impl Stage<'_> {
             let excuse = premises.into_iter().find_map(|it| self.refute(it, verdict));
             file(finding, excuse, verdict);
         }
-        let has_stopped = verdict.ended_early.is_some_and(|it| it.why == EarlyEnd::BrokenPromise);
+        let has_stopped =
+            verdict.workload.ended_early.is_some_and(|it| it.why == EarlyEnd::BrokenPromise);
         if has_stopped && verdict.findings.iter().any(|it| it.severity.is_failure()) {
             dismiss(Kind::Vacuous, "--fail-fast stopped the run at a failure", verdict);
         }
@@ -53,7 +57,11 @@ impl Stage<'_> {
         dismiss_after_hang(verdict);
         dismiss_after_failures(verdict);
         causes::mark(self, operations, verdict);
-        let reports = [&mut verdict.raft_faults, &mut verdict.read_paths, &mut verdict.change_feed];
+        let reports = [
+            verdict.reports.raft_faults.as_mut(),
+            verdict.reports.read_paths.as_mut(),
+            verdict.reports.change_feed.as_mut().map(|feed| &mut feed.observed),
+        ];
         for report in reports.into_iter().flatten() {
             for dismissed in &verdict.excused {
                 let Finding { sentence, at_ns, .. } = dismissed;
@@ -100,7 +108,7 @@ fn dismiss_after_failures(verdict: &mut Verdict) {
 /// A hung store stops its regions and ends the run. So what stalls or is missing from then on says
 /// nothing more, while an earlier stall still counts.
 fn dismiss_after_hang(verdict: &mut Verdict) {
-    let Some(hang) = verdict.lock_waits.as_ref().and_then(|it| it.hang) else { return };
+    let Some(hang) = verdict.reports.lock_waits.as_ref().and_then(|it| it.hang) else { return };
     let evidence = format!(
         "store-{} hung after {}",
         hang.store,
@@ -108,7 +116,7 @@ fn dismiss_after_hang(verdict: &mut Verdict) {
     );
     for finding in std::mem::take(&mut verdict.findings) {
         let follows = matches!(finding.severity, Severity::Stall | Severity::Undecided)
-            && (finding.check != LockWaits::CHECK || finding.kind == Kind::MissingEvidence)
+            && (finding.check != lock_waits::NAME || finding.kind == Kind::MissingEvidence)
             && finding.at_ns.is_none_or(|at_ns| at_ns >= hang.since_ns);
         file(finding, follows.then(|| Ground::OtherFinding.dismisses(&evidence)), verdict);
     }

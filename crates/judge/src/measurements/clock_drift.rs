@@ -17,6 +17,7 @@ pub struct ExcessiveDrift {
     pub tolerated_ppm: u64,
 }
 
+#[derive(Default)]
 pub(crate) struct DriftFinder {
     drift_ppm: u64,
     tolerated_ppm: Option<u64>,
@@ -58,7 +59,7 @@ mod tests {
             let file = tempfile::NamedTempFile::new().expect("a file");
             std::fs::write(file.path(), format!("{header}\n{skew}\n")).expect("written");
             let assessed = crate::check_history(file.path(), &crate::Judging::default());
-            let noted = assessed.expect("well formed").excessive_drift;
+            let noted = assessed.expect("well formed").nemesis.excessive_drift;
             assert_eq!(noted.map(|it| it.drift_ppm), expected);
         }
     }

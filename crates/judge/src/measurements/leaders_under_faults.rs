@@ -41,10 +41,11 @@ impl LeadersUnderFaults {
 
     /// Adds the stores of another part of the run.
     pub(crate) fn merge(&mut self, other: &Self) {
-        self.led.extend(&other.led);
-        self.never_led.extend(&other.never_led);
+        let Self { led, never_led, could_not_be_moved } = other;
+        self.led.extend(led);
+        self.never_led.extend(never_led);
         self.never_led.retain(|store| !self.led.contains(store));
-        self.could_not_be_moved |= other.could_not_be_moved;
+        self.could_not_be_moved |= could_not_be_moved;
     }
 
     /// Returns true if no fault was about a region.

@@ -1,6 +1,7 @@
 //! What a history shows of its run: faults, traffic, exits and the like. Nothing here is a finding.
 //!
-//! Most modules have a *finder*, which takes the events in order and returns one field of the verdict.
+//! Most modules have a *finder*, which takes the events in order and returns one measurement.
+//! It is part of an `EventReader`: of `pipeline::measuring`, or of the one check that needs it.
 
 pub mod clock_drift;
 pub mod crashes;

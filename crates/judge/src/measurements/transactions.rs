@@ -294,7 +294,7 @@ fn number(seen: &Seen) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::checks::guarantees::gaps;
+    use crate::checks::guarantees::invariants::gaps;
     use histories::{Event, Outcome, What};
 
     /// A transaction that reads (with what it saw) or writes; unknown if it has no answer.

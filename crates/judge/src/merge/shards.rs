@@ -6,13 +6,13 @@
 
 use crate::{
     JudgeError, Verdict,
-    checks::{check::missing, operations},
-    verdict::AuxiliaryKeys,
+    checks::{check::missing, operations, requests},
+    verdict::{AnomalyEvidence, ImportNotes},
 };
 use checker::{HistoryVerdict, Options};
 use findings::Finding;
 use histories::Shard;
-use std::path::PathBuf;
+use std::{mem, path::PathBuf};
 
 /// The name of the check that all shards are there.
 pub const SHARDS: &str = "shards";
@@ -28,47 +28,102 @@ pub fn merge(files: &[PathBuf], options: &Options) -> Result<Verdict, JudgeError
 
 fn put_together(mut shards: Vec<Verdict>, options: &Options) -> Result<Verdict, JudgeError> {
     shards.sort_by_key(|verdict| verdict.shard);
-    for pair in shards.windows(2) {
-        let [one, other] = [&pair[0], &pair[1]];
-        if one.shard == other.shard {
-            return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard)));
-        }
-        let of_history = |it: &Verdict| (it.shard.of, it.ended_ns, it.checked.operations);
-        if of_history(one) != of_history(other) || one.target != other.target {
-            return Err(JudgeError::Shards(format!(
-                "shards {} and {} come from different histories",
-                one.shard, other.shard
-            )));
-        }
+    for [one, other] in shards.array_windows() {
+        ensure_same_history(one, other)?;
     }
     let given: Vec<Shard> = shards.iter().map(|verdict| verdict.shard).collect();
-    let places = shards.iter().flat_map(|it| it.places.clone()).collect();
-    let verdicts = shards.iter_mut().map(|it| std::mem::take(&mut it.checked)).collect();
-    let checked = HistoryVerdict::of_shards(verdicts, options);
-    let explanations = shards.iter().flat_map(|it| it.explanations.clone()).collect();
+    let results = shards.iter_mut().map(|verdict| mem::take(&mut verdict.checked)).collect();
+    let checked = HistoryVerdict::of_shards(results, options);
     let findings = findings(&shards, &checked);
-    let requests = crate::checks::requests::of_shards(shards.iter().flat_map(|it| &it.requests));
-    let auxiliary_keys =
-        shards.iter().filter_map(|it| it.auxiliary_keys).reduce(AuxiliaryKeys::and);
-    let Some(first) = shards.first().cloned() else {
+
+    let Some(mut whole) = shards.into_iter().reduce(combined) else {
         return Err(JudgeError::Shards("there are no verdicts to merge".into()));
     };
-    let mut whole = Verdict { places, findings, requests, auxiliary_keys, ..first };
-    // Only a shard with an anomaly has traced it to episodes.
-    if let Some(traced) = shards.into_iter().find(|shard| !shard.raft_episodes.is_empty()) {
-        whole.raft_episodes = traced.raft_episodes;
-        whole.raft_faults = traced.raft_faults;
-    }
+    whole.findings = findings;
     for absent in whole.shard.all().filter(|shard| !given.contains(shard)) {
         let of = if absent.is_first() { "its keys and the transactions" } else { "its keys" };
         let mut finding = missing(format!("shard {absent} is missing: {of} were not checked"));
         finding.check = SHARDS.into();
         whole.findings.push(finding);
     }
-    whole.explanations = explain::of_shards(explanations);
+    whole.requests = requests::of_shards(whole.requests.iter());
+    whole.explanations = explain::of_shards(mem::take(&mut whole.explanations));
     whole.shard = Shard::default();
     whole.set_checked(checked);
     Ok(whole.concluded())
+}
+
+fn ensure_same_history(one: &Verdict, other: &Verdict) -> Result<(), JudgeError> {
+    if one.shard == other.shard {
+        return Err(JudgeError::Shards(format!("shard {} was given twice", one.shard)));
+    }
+    let is_same = one.shard.of == other.shard.of
+        && one.setup.target == other.setup.target
+        && one.workload.ended_ns == other.workload.ended_ns
+        && one.checked.operations == other.checked.operations;
+    if !is_same {
+        return Err(JudgeError::Shards(format!(
+            "shards {} and {} come from different histories",
+            one.shard, other.shard
+        )));
+    }
+    Ok(())
+}
+
+/// Adds what only the next shard knows, because it depends on that shard's keys.
+fn combined(mut whole: Verdict, next: Verdict) -> Verdict {
+    let Verdict {
+        requests,
+        explanations,
+        auxiliary_keys,
+        reports,
+        evidence: AnomalyEvidence { servers, transactions, raft_episodes },
+        import: ImportNotes { assumed, unchecked, places, lacks_times: _, unchecked_reads: _ },
+        // Every shard has read all events, so these are the same in each.
+        setup: _,
+        workload: _,
+        nemesis: _,
+        cluster: _,
+        excused: _,
+        checks: _,
+        warnings: _,
+        parts: _,
+        // `put_together` sets these.
+        version: _,
+        validity: _,
+        reasons: _,
+        vacuous: _,
+        shard: _,
+        findings: _,
+        keys_judged: _,
+        checked: _,
+    } = next;
+    whole.requests.extend(requests);
+    whole.explanations.extend(explanations);
+    if let Some(keys) = auxiliary_keys {
+        whole.auxiliary_keys = Some(keys.and(whole.auxiliary_keys.unwrap_or_default()));
+    }
+    if whole.evidence.servers.is_empty() {
+        whole.evidence.servers = servers;
+    }
+    whole.evidence.transactions.extend(transactions);
+    // The reports are the same too, but a shard with an anomaly adds its episodes to this one.
+    if whole.evidence.raft_episodes.is_empty() && !raft_episodes.is_empty() {
+        whole.evidence.raft_episodes = raft_episodes;
+        whole.reports.raft_faults = reports.raft_faults;
+    }
+    add_notes(&mut whole.import.assumed, assumed);
+    add_notes(&mut whole.import.unchecked, unchecked);
+    whole.import.places.extend(places);
+    whole
+}
+
+fn add_notes(whole: &mut Vec<String>, notes: Vec<String>) {
+    for note in notes {
+        if !whole.contains(&note) {
+            whole.push(note);
+        }
+    }
 }
 
 /// Returns the findings of the operations on all keys, and every other finding of any shard once.
@@ -76,17 +131,19 @@ fn findings(shards: &[Verdict], checked: &HistoryVerdict) -> Vec<Finding> {
     let of_shards = || shards.iter().flat_map(|verdict| &verdict.findings);
     let mut findings = operations::findings(checked);
     for finding in &mut findings {
-        let same =
-            of_shards().filter(|it| it.identity == finding.identity && it.name == finding.name);
+        let same = of_shards()
+            .filter(|other| other.identity == finding.identity && other.name == finding.name);
         // It stands for those of all shards, so it is known only if each of them is.
-        if let Some(worst) = same.min_by_key(|it| it.known.is_some()) {
+        if let Some(worst) = same.min_by_key(|other| other.known.is_some()) {
             finding.known.clone_from(&worst.known);
             finding.excuses.clone_from(&worst.excuses);
         }
     }
     let mut others: Vec<&Finding> = Vec::new();
     for shard in shards {
-        let is_new = |it: &&Finding| it.check != crate::OPERATIONS && !others.contains(it);
+        let is_new = |finding: &&Finding| {
+            finding.check != operations::OPERATIONS && !others.contains(finding)
+        };
         others.extend(shard.findings.iter().filter(is_new).collect::<Vec<_>>());
     }
     findings.extend(others.into_iter().cloned());

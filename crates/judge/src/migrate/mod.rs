@@ -7,11 +7,16 @@
 //! - The earliest list every key, and have no `keys-judged`.
 //! - The early ones have no `findings`, but only sentences (`sentences`).
 //! - The first `explanations` have no `plain-name` and no `details`.
+//!
+//! The first files of version 1 also lack `warnings`.
 
 mod sentences;
 mod signatures;
 #[cfg(test)]
 mod tests;
+mod warnings;
+
+pub(crate) use warnings::restore_warnings;
 
 use crate::{
     measurements::experiment::Weight,
@@ -34,7 +39,7 @@ pub(crate) fn unversioned(mut fields: Map<String, Value>) -> Result<Verdict, Str
     }
     remove_copied_violations(&mut verdict);
     signatures::update_signatures(
-        &mut verdict.crashes,
+        &mut verdict.cluster.crashes,
         &mut verdict.findings,
         &mut verdict.explanations,
     );
@@ -42,6 +47,7 @@ pub(crate) fn unversioned(mut fields: Map<String, Value>) -> Result<Verdict, Str
         verdict.findings = sentences::findings_of(&verdict);
     }
     complete_explanations(&mut verdict);
+    restore_warnings(&mut verdict);
     Ok(verdict.reconciled())
 }
 
@@ -52,7 +58,7 @@ fn remove_copied_violations(verdict: &mut Verdict) {
     };
     let copies: BTreeSet<String> =
         verdict.findings.iter().filter(is_violation).map(Finding::reason).collect();
-    verdict.scenario.retain(|result| {
+    verdict.reports.scenario.retain(|result| {
         result.weight != Weight::Invalid
             || !copies.contains(&result.said) && !sentences::has_label(&result.said)
     });

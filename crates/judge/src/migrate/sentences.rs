@@ -5,7 +5,9 @@ use crate::{
     checks::{
         change_feed::UNREADABLE_FEED,
         check::{missing, vacuous},
-        exits, guarantees, interleavings, operations, progress, replicas,
+        exits,
+        guarantees::{client_calls, invariants, recovery, scenario, timestamps},
+        interleavings, operations, progress, replicas,
     },
 };
 use checker::Validity;
@@ -58,18 +60,18 @@ pub(super) fn has_label(reason: &str) -> bool {
 
 fn of_measurements(stored: &Verdict) -> Vec<Finding> {
     let mut findings = operations::findings(&stored.checked);
-    let unhealthy =
-        if stored.ended_by_themselves.is_empty() { Kind::Unhealthy } else { Kind::AfterExit };
-    findings.extend(exits::findings(stored, unhealthy));
-    for mut finding in stored.scenario.iter().filter_map(guarantees::of_result) {
-        finding.check = guarantees::SCENARIO_CHECK.into();
+    let unhealthy = if stored.cluster.exits.is_empty() { Kind::Unhealthy } else { Kind::AfterExit };
+    findings.extend(exits::findings(&stored.cluster, unhealthy));
+    let reports = &stored.reports;
+    for mut finding in reports.scenario.iter().filter_map(scenario::finding) {
+        finding.check = scenario::NAME.into();
         findings.push(finding);
     }
-    findings.extend(guarantees::not_recovered(stored));
-    findings.extend(guarantees::endless_calls(stored));
-    findings.extend(guarantees::timestamps(stored));
-    findings.extend(guarantees::invariant(stored));
-    findings.extend(stored.replica_comparison.as_ref().and_then(replicas::divergence));
+    findings.extend(reports.recovery.iter().flat_map(recovery::findings));
+    findings.extend(reports.endless_calls.iter().map(client_calls::finding));
+    findings.extend(reports.timestamps.as_ref().and_then(timestamps::finding));
+    findings.extend(reports.transactions.as_ref().and_then(invariants::violation));
+    findings.extend(reports.replica_comparison.as_ref().and_then(replicas::divergence));
     findings
 }
 
@@ -89,7 +91,7 @@ fn of_other_reasons(stored: &Verdict, measured: &[Finding]) -> Vec<Finding> {
     {
         *last = missing(&last.sentence);
     }
-    for violation in stored.liveness.iter().flat_map(|liveness| &liveness.violations) {
+    for violation in stored.reports.liveness.iter().flat_map(|liveness| &liveness.violations) {
         let sentence = violation.describe();
         for stall in findings.iter_mut().filter(|finding| finding.sentence == sentence) {
             stall.check = progress::LIVENESS.into();

@@ -66,11 +66,11 @@ fn copies_of_violations_are_no_results_of_a_scenario() {
     assert!(violated.len() >= 2);
     for mut verdict in violated {
         let said = verdict.of_kind(Kind::Violation).next().expect("a violation").reason();
-        verdict.scenario = vec![crate::measurements::experiment::ExperimentResult {
+        verdict.reports.scenario = vec![crate::measurements::experiment::ExperimentResult {
             weight: Weight::Invalid,
             said,
         }];
-        assert_eq!(without(&verdict, &[]).scenario, []);
-        assert_eq!(without(&verdict, &["findings", "checks"]).scenario, []);
+        assert_eq!(without(&verdict, &[]).reports.scenario, []);
+        assert_eq!(without(&verdict, &["findings", "checks"]).reports.scenario, []);
     }
 }

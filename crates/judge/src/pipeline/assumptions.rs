@@ -88,7 +88,7 @@ fn has_tie(found: &Counterexample) -> bool {
 /// Adds what an import assumed and left out, and withdraws the claim of an order that it lacks.
 pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Verdict) {
     let is_vacuous = assessment.has_gap();
-    let unchecked = &mut assessment.unchecked;
+    let unchecked = &mut assessment.import.unchecked;
     unchecked.extend(header.left_out.get().cloned());
     if assumed.lacks_order && !is_vacuous {
         unchecked.push("the order of operations".to_owned());
@@ -96,7 +96,7 @@ pub(crate) fn disclose(header: &Header, assumed: Assumed, assessment: &mut Verdi
             transactions.real_time = false;
         }
     }
-    assessment.assumed = notes(assumed, &assessment.checked);
+    assessment.import.assumed = notes(assumed, &assessment.checked);
 }
 
 /// The sentences that belong beside a verdict.

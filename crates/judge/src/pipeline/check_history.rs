@@ -1,6 +1,6 @@
 //! Checks a history, and returns its verdict. [`check_history`] has these steps:
 //!
-//! 1. It reads the file once, and shows each event to the checker and to the [`Listeners`].
+//! 1. It reads the file once, and shows each event to the checker and to the [`Readers`].
 //! 2. The checker decides whether the operations are consistent.
 //! 3. The checks turn that result and the measurements into findings, and excuses are applied.
 //! 4. Evidence and explanations are added. They never change a finding.
@@ -9,16 +9,13 @@
 
 use super::{
     assumptions,
+    conclusion::conclude,
     consistency::{self, Consistency},
-    finders::Finders,
+    measuring::Measuring,
 };
 use crate::{
     JudgeError, Verdict,
-    checks::{
-        self,
-        check::{self, Check},
-        requests,
-    },
+    checks::{self, Listed, requests},
     coverage::CoverageFinder,
     evidence::{
         explaining::{self, Gathered},
@@ -28,14 +25,12 @@ use crate::{
     },
     excuses::Operations,
     input::{Detail, Input, Judging, Rejection},
-    measurements::{
-        clock_drift::DriftFinder, foreign_faults::NemesisFinder, region_service::OutageFinder,
-        transaction_evidence,
-    },
+    measurements::transaction_evidence,
+    reading::EventReader,
     verdict::Places,
 };
-use checker::{HistoryVerdict, Model, Validity};
-use evidence::Header;
+use checker::{HistoryVerdict, Validity};
+use evidence::{Header, MalformedRecord};
 use histories::{
     Attempt, EventRef, Process, WhatRef,
     import::{FilePositions, NilReads},
@@ -59,21 +54,30 @@ pub fn check_history_with(
     let header = assumptions::with_target(Header::read(&source.header), path);
     let options = consistency::options(judging, &source);
     let format = source.format;
+    let lacks_times = source.lacks_times();
 
     // 1. Read.
     let mut collector = consistency::collector(input, &mut source);
-    let mut listeners = Listeners::new(input, &header, source.lacks_times());
+    let mut readers = Readers::new(input, &header);
     let visited = source.visit_both(
-        |event, attempts| listeners.observe(event, attempts),
+        |event, attempts| {
+            if let WhatRef::Invoke(operation) = event.what
+                && !judging.model.admits(operation)
+            {
+                return Err(Rejection::Model { event: event.index, operation: operation.name() });
+            }
+            Ok(readers.observe(event, attempts)?)
+        },
         |event, attempts| {
             listener(event, attempts);
             collector.observe(event).map_err(Rejection::Event)
         },
     );
     let (positions, assumed) = visited.map_err(|rejection| input.rejected(&rejection))?;
-    let Listeners { mut finders, checks, context, mut gathered, .. } = listeners;
-    finders.interpret(format, &assumed);
-    let (mut verdict, traffic) = finders.finish(&header);
+    let Readers { mut measuring, checks, raft_episodes, mut gathered, .. } = readers;
+    measuring.interpret(format, &assumed);
+    let (mut verdict, traffic) = measuring.finish(&header);
+    verdict.import.lacks_times = lacks_times;
 
     // 2. Check the operations.
     let Consistency { checked, history } =
@@ -91,121 +95,81 @@ pub fn check_history_with(
     // 3. Run the checks.
     let operations =
         Operations { events: &|| input.events(), options: &options, is_growing: false };
-    let mut verdict = check::conclude(checks, &header, &traffic, verdict, &operations);
+    let mut verdict = conclude(checks, &header, &traffic, verdict, &operations);
 
     // 4. Explain.
     if let Some(transactions) = &mut verdict.checked.transactions {
         failed_transactions::add_errors(&mut transactions.anomalies, || input.reopen());
     }
     assumptions::disclose(&header, assumed, &mut verdict);
-    context.finish(&mut verdict);
+    if verdict.nemesis.faults.is_empty() && !verdict.nemesis.foreign.is_empty() {
+        // The checker takes all events of one name for one long fault, even those of a `stop`.
+        for finding in &mut verdict.checked.findings {
+            finding.faults.clear();
+        }
+    }
+    raft_episodes.finish(&mut verdict);
     if let Some(gathered) = gathered {
         let timeline = explaining::add(&mut verdict, input, &options, &header, gathered, history);
         if judging.detail == Detail::ServerLogs
             && let Some(run) = input.run()
         {
-            verdict.servers = servers::of_timeline(&run, &verdict, &timeline);
+            verdict.evidence.servers = servers::of_timeline(&run, &verdict, &timeline);
         }
     }
-    requests::blame(&mut verdict, &header);
-    verdict.places = places_of(&verdict, &positions);
+    requests::blame(&mut verdict.requests, &verdict.explanations, &verdict.nemesis, &header);
+    verdict.import.places = places_of(&verdict, &positions);
     Ok(verdict.concluded())
 }
 
-/// Everything besides the checker that sees the events.
-struct Listeners {
-    model: Model,
-    finders: Finders,
-    checks: Vec<Box<dyn Check>>,
+/// Everything besides the checker that reads the events.
+struct Readers {
+    measuring: Measuring,
+    checks: Vec<Listed>,
     /// The indexes of the checks that need the clients' events too.
-    readers_of_operations: Vec<usize>,
-    context: Context,
+    checks_of_operations: Vec<usize>,
+    raft_episodes: EpisodeFinder,
     /// The operations and faults for explanations, unless none are wanted.
     gathered: Option<Gathered>,
 }
 
-impl Listeners {
-    fn new(input: Input<'_>, header: &Header, lacks_times: bool) -> Self {
+impl Readers {
+    fn new(input: Input<'_>, header: &Header) -> Self {
         let coverage = input.run().map_or_default(|run| CoverageFinder::of(&run));
         let checks = checks::all(header, input.path);
         Self {
-            model: input.judging.model,
-            finders: Finders::of(header, coverage, lacks_times),
-            readers_of_operations: (0..checks.len())
+            measuring: Measuring::of(header, coverage),
+            checks_of_operations: (0..checks.len())
                 .filter(|index| checks[*index].reads_operations())
                 .collect(),
             checks,
-            context: Context::of(header),
+            raft_episodes: EpisodeFinder::default(),
             gathered: (input.judging.detail != Detail::Findings).then(|| Gathered::of(input)),
         }
     }
+}
 
-    fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) -> Result<(), Rejection> {
-        if let WhatRef::Invoke(operation) = event.what
-            && !self.model.admits(operation)
-        {
-            return Err(Rejection::Model { event: event.index, operation: operation.name() });
-        }
-        self.finders.observe(event);
+impl EventReader for Readers {
+    fn observe(
+        &mut self,
+        event: EventRef<'_>,
+        attempts: &[Attempt],
+    ) -> Result<(), MalformedRecord> {
+        self.measuring.observe(event, attempts)?;
         if let Some(gathered) = &mut self.gathered {
-            gathered.observe(event, attempts);
+            gathered.observe(event, attempts)?;
         }
         if event.process == Process::Nemesis {
             for check in &mut self.checks {
-                check.observe(event).map_err(Rejection::Observation)?;
+                check.observe(event, attempts)?;
             }
+            self.raft_episodes.observe(event, attempts)?;
         } else {
-            for index in &self.readers_of_operations {
-                let check = &mut self.checks[*index];
-                check.observe(event).map_err(Rejection::Observation)?;
-                if !attempts.is_empty() {
-                    check.observe_attempts(event, attempts);
-                }
+            for index in &self.checks_of_operations {
+                self.checks[*index].observe(event, attempts)?;
             }
-        }
-        self.context.observe(event, attempts).map_err(Rejection::Observation)
-    }
-}
-
-/// The measurements that no check reads. They only help a reader to understand the findings.
-struct Context {
-    outages: OutageFinder,
-    foreign_faults: NemesisFinder,
-    raft_episodes: EpisodeFinder,
-    drift: DriftFinder,
-}
-
-impl Context {
-    fn of(header: &Header) -> Self {
-        Self {
-            outages: OutageFinder::default(),
-            foreign_faults: NemesisFinder::of(header),
-            raft_episodes: EpisodeFinder::default(),
-            drift: DriftFinder::of(header),
-        }
-    }
-
-    fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) -> Result<(), String> {
-        self.outages.observe(event, attempts);
-        if event.process == Process::Nemesis {
-            self.foreign_faults.observe(event);
-            self.drift.observe(event);
-            self.raft_episodes.observe(event)?;
         }
         Ok(())
-    }
-
-    fn finish(self, verdict: &mut Verdict) {
-        verdict.region_service = self.outages.finish(&verdict.faults);
-        verdict.excessive_drift = self.drift.finish();
-        verdict.nemesis = self.foreign_faults.finish();
-        if verdict.faults.is_empty() && !verdict.nemesis.is_empty() {
-            // The checker takes all events of one name for one long fault, even those of a `stop`.
-            for finding in &mut verdict.checked.findings {
-                finding.faults.clear();
-            }
-        }
-        self.raft_episodes.finish(verdict);
     }
 }
 
@@ -223,10 +187,10 @@ fn invalid_without_nil_reads(input: Input<'_>) -> Result<Option<Verdict>, JudgeE
 
 /// Stores the checker's result, with what only the faults and the run's files can add to it.
 fn store_checked(verdict: &mut Verdict, mut checked: HistoryVerdict, input: Input<'_>) {
-    stale_or_lost::rename(&mut checked, &verdict.faults, || input.reopen());
+    stale_or_lost::rename(&mut checked, &verdict.nemesis.faults, || input.reopen());
     if let Some(transactions) = &checked.transactions {
         let file = (input.can_reread() && input.path.is_file()).then_some(input.path);
-        verdict.transaction_evidence =
+        verdict.evidence.transactions =
             transaction_evidence::collect(transactions, file, input.run().as_ref());
     }
     verdict.shard = input.judging.shard;

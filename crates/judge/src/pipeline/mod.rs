@@ -5,8 +5,9 @@
 
 mod assumptions;
 mod check_history;
+mod conclusion;
 mod consistency;
-mod finders;
+mod measuring;
 pub mod prefix;
 pub mod recorded;
 

@@ -4,12 +4,11 @@
 //! doubled one could make a correct cluster look wrong. The failures that have their whole evidence
 //! in the nemesis's events still stand. A user's file is never read in this way.
 
-use super::{check_history, finders::Finders};
+use super::{check_history, conclusion::conclude, measuring::Measuring};
 use crate::{
     Detail, JudgeError, Judging, Verdict,
     checks::{
         self,
-        check::{self, Check},
         end::{self, INTERNAL_ERROR},
         exits,
         interleavings::{ADMIN_SEARCH, INTERLEAVINGS, RAW_SEQUENCES},
@@ -17,6 +16,7 @@ use crate::{
     },
     coverage::CoverageFinder,
     excuses::Operations,
+    reading::EventReader,
 };
 use checker::Options;
 use evidence::{
@@ -71,8 +71,8 @@ fn rescued(history: &Path) -> Option<Verdict> {
     let mut lines = jsonl::text(history).ok()?.split(b'\n');
     let first = [lines.next()?.ok()?, b"\n".into()].concat();
     let header = Header::read(jsonl::Reader::new(&first[..]).ok()?.header());
-    let mut finders = Finders::of(&header, CoverageFinder::default(), false);
-    let mut checks: Vec<Box<dyn Check>> = checks::all(&header, history);
+    let mut measuring = Measuring::of(&header, CoverageFinder::default());
+    let mut checks = checks::all(&header, history);
     checks.retain(|it| OF_ONE_EVENT.contains(&it.name()) || OF_ALL_EVENTS.contains(&it.name()));
     let mut is_whole = true;
     for line in lines {
@@ -83,19 +83,19 @@ fn rescued(history: &Path) -> Option<Verdict> {
         match nemesis_event(&first, &line) {
             Ok(None) => {}
             Ok(Some(event)) => {
-                finders.observe_prefix(event.borrowed());
+                is_whole &= measuring.observe(event.borrowed(), &[]).is_ok();
                 for check in &mut checks {
-                    is_whole &= check.observe(event.borrowed()).is_ok();
+                    is_whole &= check.observe(event.borrowed(), &[]).is_ok();
                 }
             }
             Err(_) => is_whole = false,
         }
     }
     checks.retain(|it| is_whole || OF_ONE_EVENT.contains(&it.name()));
-    let (measured, traffic) = finders.so_far().finish(&header);
+    let (measured, traffic) = measuring.so_far().finish(&header);
     let operations =
         Operations { events: &|| None, options: &Options::default(), is_growing: false };
-    Some(check::conclude(checks, &header, &traffic, measured, &operations))
+    Some(conclude(checks, &header, &traffic, measured, &operations))
 }
 
 /// Reads a line as the only event after a header. Returns `None` for that of a client.
@@ -152,7 +152,7 @@ mod tests {
             let (run, is_accepted) = recorded(&search.clone().with(&fault));
             assert_eq!((failures(&run), is_accepted), (failures(&whole), is_well_formed));
             assert!(run.internal_error().is_some(), "{fault:?}");
-            assert_eq!(run.interleavings, whole.interleavings);
+            assert_eq!(run.reports.interleavings, whole.reports.interleavings);
         }
     }
 

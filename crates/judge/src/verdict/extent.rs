@@ -3,7 +3,8 @@
 //! The checker sees every operation and key. Headlines and measurements leave out the initial load,
 //! and the keys that the user did not ask for.
 
-use crate::{Verdict, measurements::traffic::OutcomeCounts};
+use super::Verdict;
+use crate::measurements::traffic::OutcomeCounts;
 use checker::{HistoryVerdict, Validity};
 use plan::workload::key_range::CountedRange;
 use serde::{Deserialize, Serialize};
@@ -52,13 +53,13 @@ impl Verdict {
 
     /// The operations of the initial load.
     pub fn load_total(&self) -> OutcomeCounts {
-        self.load.values().copied().sum()
+        self.workload.load.values().copied().sum()
     }
 
     /// The operations after the initial load, by kind.
     pub fn after_load(&self) -> BTreeMap<&str, OutcomeCounts> {
-        let kinds = self.operations.iter().map(|(kind, all)| {
-            let load = self.load.get(kind).copied().unwrap_or_default();
+        let kinds = self.workload.operations.iter().map(|(kind, all)| {
+            let load = self.workload.load.get(kind).copied().unwrap_or_default();
             let rest = OutcomeCounts {
                 ok: all.ok.saturating_sub(load.ok),
                 fail: all.fail.saturating_sub(load.fail),

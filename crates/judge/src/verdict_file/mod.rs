@@ -79,7 +79,10 @@ fn parse(path: &Path, mut source: impl Read + Seek) -> Result<Verdict, JudgeErro
     let malformed = |why| JudgeError::MalformedVerdict(path.to_owned(), why);
     let current = FormatVersion::default();
     let why = match deserialize::<Verdict>(&mut source) {
-        Ok(verdict) if verdict.version == current => return Ok(verdict.reconciled()),
+        Ok(mut verdict) if verdict.version == current => {
+            migrate::restore_warnings(&mut verdict);
+            return Ok(verdict.reconciled());
+        }
         Ok(verdict) => format!("version: there is no version {}", verdict.version.0),
         Err(why) => why,
     };

@@ -67,3 +67,32 @@ fn a_run_without_the_file_has_no_verdict() {
     std::fs::write(run.verdict(), "{").expect("written");
     assert!(matches!(Verdict::read(&run), Err(JudgeError::MalformedVerdict(..))));
 }
+
+#[test]
+fn the_reports_are_fields_of_one_object_that_ends_with_checked() {
+    for verdict in samples::failing().map(|run| run.assess()) {
+        let Value::Object(fields) = json!(verdict) else { panic!("an object") };
+        assert!(["target", "faults", "key-counts"].iter().all(|key| fields.contains_key(*key)));
+        assert_eq!(fields.keys().next_back().map(String::as_str), Some("checked"));
+    }
+}
+
+#[test]
+fn an_unknown_field_is_skipped_and_a_repeated_one_rejected() {
+    let stored = json!(Verdict::of_nothing("a reason")).to_string();
+    let with = |field: &str| {
+        let text = stored.replacen('{', &format!("{{{field},"), 1);
+        parse(Path::new("verdict.json"), Cursor::new(text))
+    };
+    assert!(with(r#""of-a-later-release":{"faults":7}"#).is_ok());
+    let error = with(r#""faults":[]"#).expect_err("malformed").to_string();
+    assert!(error.contains("duplicate field `faults`"), "{error}");
+}
+
+#[test]
+fn the_warnings_of_a_file_without_them_are_those_of_its_checks() {
+    let mut verdict = Verdict::of_nothing("a reason");
+    verdict.reports.audit.get_or_insert_default().warnings.push("repair: region 1: late".into());
+    let warnings = read(&json!(verdict)).expect("a verdict").warnings;
+    assert_eq!(warnings, [crate::checks::audit::Audit::warning("repair", "region 1: late")]);
+}

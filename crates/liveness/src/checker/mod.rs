@@ -12,7 +12,7 @@ use crate::{
     eviction::Eviction,
     exceeded::{Examined, Exceeded, first_of_each},
     fault_times::fault_times,
-    gaps::Results,
+    gaps::{Gap, Results},
     impairments::{Impairment, Impairments},
     observation::{Degraded, Observation, Outage, Setup, Wait},
     pd::Issued,
@@ -52,7 +52,7 @@ pub struct Checker {
 
 impl Checker {
     /// Takes one event. The error says why it is malformed.
-    pub fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    pub fn observe(&mut self, event: EventRef<'_>) -> Result<(), serde_json::Error> {
         self.results.observe(event);
         self.end_ns = self.end_ns.max(event.time_ns);
         match (event.process, event.what) {
@@ -62,8 +62,7 @@ impl Checker {
                 self.periods.observe(step, false, event.time_ns);
             }
             (Process::Nemesis, WhatRef::FaultComplete(step)) => {
-                let malformed = |error| format!("event {}: liveness: {error}", event.index);
-                let seen = Observation::read(step).transpose().map_err(malformed)?;
+                let seen = Observation::read(step).transpose()?;
                 self.has_orphans |=
                     self.setup.is_none() && !matches!(seen, None | Some(Observation::Setup(_)));
                 match seen {
@@ -139,6 +138,9 @@ impl Checker {
             && stalls.abandoned.is_empty()
             && self.waits.iter().all(|it| it.0.missing.is_none());
 
+        let mut all_gaps = of_service.gaps;
+        all_gaps.extend(gaps.into_iter().map(|sentence| Gap { bound: None, sentence }));
+
         let mut faults = fault_times(
             impairments,
             &self.outages,
@@ -170,7 +172,7 @@ impl Checker {
             faults,
             violations,
             no_failover,
-            gaps: [of_service.gaps, gaps].concat(),
+            gaps: all_gaps.iter().map(|gap| gap.sentence.clone()).collect(),
             service,
             service_bounds: bounds,
             service_limits: of_service.limits,
@@ -180,7 +182,7 @@ impl Checker {
         results.extend(recovery(&liveness, &stalls.of_recovery(), is_checked));
         results.extend(of_service.results);
         let has_abandoned = !stalls.abandoned.is_empty();
-        Some(Examined { liveness, results, exceeded, has_abandoned, lost_majority })
+        Some(Examined { liveness, results, exceeded, gaps: all_gaps, has_abandoned, lost_majority })
     }
 
     /// The checks whose waits all passed, each with their total time.

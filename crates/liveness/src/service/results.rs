@@ -12,6 +12,7 @@ use crate::{
     bound_results::{ABSENT, of_violations, result},
     context::{Context, MAYBE_STOPPED},
     exceeded::Exceeded,
+    gaps::Gap,
     times::{AFTERMATH_NS, NS_PER_MS},
 };
 use findings::{Requested, Status, excuse::Ground};
@@ -21,7 +22,7 @@ use text::words::seconds;
 #[derive(Default)]
 pub(crate) struct Checked {
     pub exceeded: Vec<Exceeded>,
-    pub gaps: Vec<String>,
+    pub gaps: Vec<Gap>,
     pub results: Vec<Requested>,
     pub limits: Vec<ServiceLimit>,
 }
@@ -57,7 +58,10 @@ pub(crate) fn check(
             Goal::P99Us(_) => ("--p99-max", bounds.p99_max_ms.map(|it| format!("{it} ms"))),
         };
         let name = if limit.is_some() { flag } else { "--recovery-max" };
-        checked.gaps.extend(own.flaw.iter().map(|why| format!("{name} was not tested: {why}")));
+        if let Some(why) = &own.flaw {
+            let sentence = format!("{name} was not tested: {why}");
+            checked.gaps.push(Gap { bound: Some(name), sentence });
+        }
         let violations: Vec<_> = own.exceeded.iter().filter_map(Exceeded::reported).collect();
         let unmet =
             of_violations(violations.iter()).or(own.flaw.map(|why| (Status::NotTested, why)));

@@ -24,7 +24,6 @@ use checker::Validity;
 use judge::{
     Verdict,
     measurements::{fault_effect::FaultJudged, traffic::OutcomeCounts},
-    verdict::service::worst_gap,
 };
 use maud::{Html, html};
 use text::words::count;
@@ -58,7 +57,7 @@ pub struct PageContent<'a> {
 pub fn body(page: &PageContent<'_>) -> Html {
     let judged = page.judged;
     let findings = html! {
-        @if let Some(it) = &judged.interleavings { (super::episodes::html(it)) }
+        @if let Some(it) = &judged.reports.interleavings { (super::episodes::html(it)) }
         (transactions::html(judged))
     };
     let goals = html! { (crate::terminal::requests::html(judged)) (super::checks::html(judged)) };
@@ -76,7 +75,7 @@ pub fn body(page: &PageContent<'_>) -> Html {
         main.report {
             (parts::header(page.title, &html! {
                 "jepsen-tikv report"
-                @if !judged.target.is_empty() { " · " (&judged.target) }
+                @if !judged.setup.target.is_empty() { " · " (&judged.setup.target) }
             }))
             nav id="tabs" aria-label="Sections" {
                 @for (id, name, _) in &tabs { a href={ "#tab-" (id) } data-tab=(id) { (name) } }
@@ -122,10 +121,10 @@ fn charts(page: &PageContent<'_>) -> Html {
 }
 
 fn faults_and_errors(page: &PageContent<'_>) -> Html {
-    let experiment = &page.judged.scenario;
+    let experiment = &page.judged.reports.scenario;
     html! {
         (faults(page.judged))
-        @if let Some(it) = &page.judged.liveness {
+        @if let Some(it) = &page.judged.reports.liveness {
             (super::progress::html(it, page.judged))
         }
         @if !experiment.is_empty() {
@@ -197,7 +196,7 @@ fn verdict(page: &PageContent<'_>) -> Html {
 /// Returns true if the summary has reasons or warnings that must not give way to the explorer.
 fn needs_summary(judged: &Verdict) -> bool {
     match judged.validity {
-        Validity::Valid => !judge::verdict::Warning::all(judged).is_empty(),
+        Validity::Valid => !judged.warnings.is_empty(),
         Validity::Unknown => true,
         Validity::Invalid => false,
     }
@@ -218,8 +217,8 @@ fn tried(page: &PageContent<'_>) -> Html {
     let sum: OutcomeCounts = kinds.values().copied().sum();
     let [ok, fail, info] = [sum.ok, sum.fail, sum.info].map(count);
     let load = Some(page.judged.load_total().total()).filter(|it| *it > 0);
-    let keys = page.judged.key_counts;
-    let keys = match (keys.before, keys.after, page.judged.transactions.as_ref()) {
+    let keys = page.judged.reports.key_counts;
+    let keys = match (keys.before, keys.after, page.judged.reports.transactions.as_ref()) {
         (.., Some(seen)) => {
             format!(
                 "{} written, {} not read again at the end",
@@ -230,23 +229,26 @@ fn tried(page: &PageContent<'_>) -> Html {
         (Some(before), Some(after), None) => {
             format!("{}, then {} after one more put", count(before), count(after))
         }
-        _ if page.judged.interleavings.is_some() => String::new(),
+        _ if page.judged.reports.interleavings.is_some() => String::new(),
         _ => "count incomplete".to_owned(),
     };
     let confirmed = page.judged.confirmed_faults().count();
     let kinds: Vec<String> =
         kinds.iter().map(|(kind, n)| format!("{kind} {}", count(n.total()))).collect();
     let facts = [
-        ("Target", page.judged.target.clone()),
+        ("Target", page.judged.setup.target.clone()),
         ("Workload", text(header.workload.stored())),
         ("Client library", text(header.client.stored())),
         ("Concurrent clients", text(header.concurrency.stored())),
         ("Faults requested", text(header.nemesis.stored())),
-        ("Faults confirmed", format!("{confirmed} of {}", page.judged.faults.len())),
-        ("Never led when a fault began", page.judged.leaders.describe().unwrap_or_default()),
+        ("Faults confirmed", format!("{confirmed} of {}", page.judged.nemesis.faults.len())),
+        (
+            "Never led when a fault began",
+            page.judged.nemesis.leaders.describe().unwrap_or_default(),
+        ),
         ("Seed", text(header.seed.stored())),
         ("Duration", format!("{:.1} s", page.facts.end_s())),
-        match &page.judged.interleavings {
+        match &page.judged.reports.interleavings {
             Some(it) if sum.total() == 0 => ("Requests", count(it.totals.requests)),
             _ => ("Operations", format!("{ok} ok, {fail} failed, {info} unknown")),
         },
@@ -261,7 +263,7 @@ fn tried(page: &PageContent<'_>) -> Html {
         dl.facts { @for (name, value) in facts.iter().filter(|(_, value)| !value.is_empty()) {
             div class=[(*name == "Target").then_some("wide")] { dt { (name) } dd { (value) } }
         } }
-        @if page.judged.served.is_some() {
+        @if page.judged.workload.served.is_some() {
             details {
                 summary { "All measurements" }
                 (crate::terminal::ending::measurements_html(page.judged))
@@ -275,7 +277,7 @@ fn tried(page: &PageContent<'_>) -> Html {
 const ERRORS_MAX: usize = 40;
 
 fn faults(judged: &Verdict) -> Html {
-    let faults = &judged.faults;
+    let faults = &judged.nemesis.faults;
     if faults.is_empty() {
         return html! { h2 { "Faults" } p { "None." } };
     }
@@ -311,7 +313,7 @@ fn fault_row(judged: &Verdict, fault: &FaultJudged) -> Vec<String> {
         format!("{:.2}", seen.end_ns.saturating_sub(seen.begin_ns) as f64 / 1e9),
         effects(judged, fault).join("; "),
         first,
-        format!("{:.0}", worst_gap(judged, fault).length_ns as f64 / 1e6),
+        format!("{:.0}", judged.nemesis.worst_gap(fault).length_ns as f64 / 1e6),
         fault.ok_during.to_string(),
     ]
 }

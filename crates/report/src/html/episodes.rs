@@ -1,7 +1,7 @@
 //! The findings of interleavings, each with its smallest episode as links into the explorer.
 
 use crate::terminal::interleavings::regions;
-use judge::verdict::Interleavings;
+use judge::checks::search_report::Interleavings;
 use maud::{Html, html};
 
 pub fn html(interleavings: &Interleavings) -> Html {

@@ -20,7 +20,7 @@ const UNFOLDED_MAX: usize = 5;
 
 /// Returns true if the first explanation says all that the summary would.
 pub fn replace_summary(judged: &Verdict) -> bool {
-    judged.interleavings.is_none() && judged.explained().first().is_some_and(has_evidence)
+    judged.reports.interleavings.is_none() && judged.explained().first().is_some_and(has_evidence)
 }
 
 fn has_evidence(it: &Explanation) -> bool {
@@ -29,7 +29,7 @@ fn has_evidence(it: &Explanation) -> bool {
 
 /// What went wrong first, and why.
 pub fn first(judged: &Verdict) -> Html {
-    let episode = judged.interleavings.as_ref().and_then(|it| it.findings.first());
+    let episode = judged.reports.interleavings.as_ref().and_then(|it| it.findings.first());
     html! {
         @if let Some(it) = episode { p { b { "Finding " (it.number) ": " } (it.sentence) "." } }
         @else if let Some(it) = judged.explained().first() { (gist(it)) }

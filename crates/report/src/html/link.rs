@@ -30,5 +30,5 @@ pub fn seconds(ns: u64) -> String {
 }
 
 pub(super) fn has_episodes(judged: &Verdict) -> bool {
-    judged.interleavings.as_ref().is_some_and(|it| !it.findings.is_empty())
+    judged.reports.interleavings.as_ref().is_some_and(|it| !it.findings.is_empty())
 }

@@ -111,7 +111,7 @@ pub fn assessed(run: &RunDirectory) -> Result<Verdict, JudgeError> {
             stored.explanations = again.explanations;
         }
         stored.checked.transactions = again.checked.transactions;
-        stored.transaction_evidence = again.transaction_evidence;
+        stored.evidence.transactions = again.evidence.transactions;
     }
     Ok(stored)
 }
@@ -145,7 +145,7 @@ fn page(
     let title = title(run);
     let repeat =
         Plan::read(&run.plan()).and_then(|plan| plan.repeated_by(Path::new("plan.json"))).ok();
-    let failed_fast = judged.ended_early.is_some_and(EndedEarly::is_at_violation);
+    let failed_fast = judged.workload.ended_early.is_some_and(EndedEarly::is_at_violation);
     let repeat = repeat.map(|it| if failed_fast { it + " --fail-fast" } else { it });
     let files = if history == run.path() { Vec::new() } else { files(run.path()) };
     let body = body::body(&body::PageContent {
@@ -182,7 +182,7 @@ impl Shown {
         drawn.extend(Chances::read(run).as_ref().map(panels::chances));
         drawn.push(panels::throughput(facts));
         drawn.push(panels::latency(facts));
-        drawn.extend(panels::service(&facts.service, judged.liveness.as_ref()));
+        drawn.extend(panels::service(&facts.service, judged.reports.liveness.as_ref()));
         let (processes, idle) = panels::processes(facts, &stores);
         let (of_cluster, unchanged) = cluster_panels::panels(&samples);
         drawn.extend(processes);

@@ -21,8 +21,8 @@ const SHORTEST_MS: f64 = 100.0;
 type Names = BTreeMap<u64, String>;
 
 pub fn html(it: &Liveness, judged: &Verdict) -> Html {
-    let ended_ns = judged.ended_ns.unwrap_or_default();
-    let seen = judged.faults.iter().map(|fault| &fault.seen);
+    let ended_ns = judged.workload.ended_ns.unwrap_or_default();
+    let seen = judged.nemesis.faults.iter().map(|fault| &fault.seen);
     let names = &seen.map(|seen| (seen.fault, seen.shown_name())).collect();
     let failovers =
         it.faults.iter().filter_map(|of| Some((of, of.failover_ms?, it.failover_bound_ms(of))));

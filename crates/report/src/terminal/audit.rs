@@ -4,7 +4,7 @@ use crate::terminal::{
     figures::counted,
     frame::{EndingRow, labelled},
 };
-use judge::verdict::Audit;
+use judge::checks::audit::Audit;
 use text::words::seconds;
 
 pub(crate) fn rows(audit: &Audit) -> Vec<EndingRow> {
@@ -36,8 +36,8 @@ mod tests {
     #[test]
     fn a_run_of_episodes_shows_what_its_audit_did_not_test() {
         let mut judged = judge::Verdict::of_nothing("");
-        judged.interleavings.get_or_insert_default();
-        judged.audit.get_or_insert_default().notes = vec!["eviction not tested".into()];
+        judged.reports.interleavings.get_or_insert_default();
+        judged.reports.audit.get_or_insert_default().notes = vec!["eviction not tested".into()];
         let form = crate::Form { width: 100, colour: false };
         let text = crate::summary(&judged, &crate::terminal::context::RunContext::default(), form)
             .join("\n");

@@ -4,7 +4,7 @@ use crate::terminal::frame::EndingRow;
 use judge::Verdict;
 
 pub(crate) fn row(judged: &Verdict) -> Option<EndingRow> {
-    let it = judged.excessive_drift?;
+    let it = judged.nemesis.excessive_drift?;
     let [drift, tolerated] = [it.drift_ppm, it.tolerated_ppm].map(|ppm| ppm as f64 / 1e4);
     let text = format!(
         "a drift of {drift:.2} % exceeded TiKV's assumption: these leases tolerate \

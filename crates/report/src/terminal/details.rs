@@ -18,7 +18,6 @@ use judge::{
         experiment::{ExperimentResult, Weight},
         fault_effect::FaultJudged,
     },
-    verdict::service::worst_gap,
 };
 use text::words::wrapped;
 
@@ -32,21 +31,23 @@ const FAULTS_LISTED_MAX: usize = 1_000;
 pub fn lines(judged: &Verdict, form: Form) -> Vec<String> {
     let mut lines = vec![String::new()];
     lines.extend(operations(judged));
-    lines.extend(judged.faults.iter().take(FAULTS_LISTED_MAX).map(|it| fault(judged, it)));
-    if let Some(more @ 1..) = judged.faults.len().checked_sub(FAULTS_LISTED_MAX) {
+    lines.extend(judged.nemesis.faults.iter().take(FAULTS_LISTED_MAX).map(|it| fault(judged, it)));
+    if let Some(more @ 1..) = judged.nemesis.faults.len().checked_sub(FAULTS_LISTED_MAX) {
         lines.push(format!("and {more} more faults, in verdict.json"));
     }
     if let Some(stores) = never_led(judged) {
         lines.push(format!("not tested as leader (never led when a fault began): {stores}"));
     }
-    lines.extend(judged.scenario.iter().map(experiment));
+    lines.extend(judged.reports.scenario.iter().map(experiment));
     lines.extend(violations(judged));
-    if let (Some(before), Some(after)) = (judged.key_counts.before, judged.key_counts.after) {
+    if let (Some(before), Some(after)) =
+        (judged.reports.key_counts.before, judged.reports.key_counts.after)
+    {
         lines.push(format!("keys: {before}, then {after} after one more put"));
     }
     lines.push(String::new());
     lines.extend(verdict_lines(judged));
-    lines.extend(judged.ended_early.map(|early| early.to_string()));
+    lines.extend(judged.workload.ended_early.map(|early| early.to_string()));
     let allowed = judged.checked.transactions.iter().flat_map(|it| &it.allowed);
     lines.extend(allowed.map(super::transactions::allowed));
     // The summary has the first failure. Transactions have further anomalies, and allowed ones.
@@ -95,7 +96,7 @@ fn fault(judged: &Verdict, fault: &FaultJudged) -> String {
         seen.shown_name(),
         seen.begin_ns as f64 / 1e9,
         seen.end_ns as f64 / 1e9,
-        gap_length(worst_gap(judged, fault)).replace(JOINT, " "),
+        gap_length(judged.nemesis.worst_gap(fault)).replace(JOINT, " "),
         counted(fault.ok_during, "operation").replace(JOINT, " "),
     )
 }
@@ -133,7 +134,7 @@ pub fn verdict_lines(judged: &Verdict) -> Vec<String> {
         |number: u64, noun| format!("{number} {noun}{}", if number == 1 { "" } else { "s" });
     let number = tested::operations(judged);
     let total = plain(number, "operation");
-    let is_stuck_too = !judged.crashes.is_empty() || judged.has(Kind::Stall);
+    let is_stuck_too = !judged.cluster.crashes.is_empty() || judged.has(Kind::Stall);
     let reason = match (judged.result(), judged.parts.map(|it| plain(it.total(), "part"))) {
         (Stuck, _) | (Invalid, None) => ending::headline(judged),
         (Invalid, _) if is_stuck_too => ending::headline(judged),
@@ -144,15 +145,15 @@ pub fn verdict_lines(judged: &Verdict) -> Vec<String> {
         (Unknown, None) => "the check was inconclusive".into(),
         (Valid, Some(parts)) => format!("{parts}, each checked separately, {total}"),
         (Valid, None) if judged.checked.transactions.is_some() => ending::headline(judged),
-        (Valid, None) if judged.interleavings.is_some() => ending::headline(judged),
+        (Valid, None) if judged.reports.interleavings.is_some() => ending::headline(judged),
         (Valid, None) => {
-            let counts = judged.key_counts.before.and(judged.key_counts.after);
+            let counts = judged.reports.key_counts.before.and(judged.reports.key_counts.after);
             let counted = counts.map_or("", |_| ", and every key is accounted for");
             let are = if number == 1 { "is" } else { "are" };
             format!("{total} on {} {are} linearizable{counted}", plain(judged.user_keys(), "key"))
         }
     };
-    let first = format!("{}: {reason}. Target: {}.", ending::word(judged), judged.target);
+    let first = format!("{}: {reason}. Target: {}.", ending::word(judged), judged.setup.target);
     let reasons = listed_reasons(judged).into_iter().map(|reason| format!("  - {reason}"));
     std::iter::once(first).chain(reasons).collect()
 }

@@ -18,9 +18,8 @@ use evidence::records::ending::Unhealthy;
 use findings::{Finding, Kind, Severity};
 use histories::fault::ModeEffect;
 use judge::{
-    RunVerdict, Verdict,
+    RunVerdict, Verdict, Warning,
     measurements::{ended_processes::EndedByItself, experiment::Weight},
-    verdict::Warning,
 };
 use text::{
     shell::shell_word,
@@ -101,8 +100,8 @@ struct Rooms {
 fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> Vec<EndingRow> {
     let mut rows = vec![verdict(judged)];
     let (first_warnings, last_warnings): (Vec<_>, Vec<_>) =
-        Warning::all(judged).into_iter().partition(|it| it.check == Warning::LIVENESS);
-    if let Some(episodes) = &judged.interleavings
+        judged.warnings.iter().cloned().partition(|it| it.check == Warning::LIVENESS);
+    if let Some(episodes) = &judged.reports.interleavings
         && interleavings::headline(episodes, judged).is_some()
     {
         // New failures come first, whichever check found them.
@@ -127,13 +126,13 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
             matches!(it.kind, Kind::Crash | Kind::Stall | Kind::Violation | Kind::ReplicaDivergence)
         }));
         rows.extend(context(judged).chain(interleavings::totals(episodes)));
-        rows.extend(judged.audit.iter().flat_map(crate::terminal::audit::rows));
+        rows.extend(judged.reports.audit.iter().flat_map(crate::terminal::audit::rows));
         rows.extend(warnings::rows(&last_warnings, extent));
         rows.extend(requests::rows(judged, extent));
         rows.extend(files(around));
         return rows;
     }
-    let liveness = judged.liveness.as_ref();
+    let liveness = judged.reports.liveness.as_ref();
     rows.extend(warnings::rows(&first_warnings, extent));
     rows.extend(crate::terminal::clock_drift::row(judged));
     rows.extend(context(judged));
@@ -165,7 +164,7 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
     rows.extend(labelled("seen", experiment(judged)));
     // How much was tested does not matter once a response was wrong or a server crashed.
     if has_new_grave_failure(judged) && extent != Extent::Everything {
-        rows.extend(labelled("note", judged.assumed.clone()).chain(files(around)));
+        rows.extend(labelled("note", judged.import.assumed.clone()).chain(files(around)));
         return rows;
     }
     rows.extend(crate::terminal::observers::totals(judged));
@@ -175,13 +174,13 @@ fn rows(judged: &Verdict, around: &RunContext, room: Rooms, extent: Extent) -> V
     rows.extend(crate::terminal::pauses::key_counts(judged));
     rows.extend(transactions::promise(judged));
     rows.extend(internals::rows(judged, extent));
-    rows.extend(judged.audit.iter().flat_map(crate::terminal::audit::rows));
+    rows.extend(judged.reports.audit.iter().flat_map(crate::terminal::audit::rows));
     let allowed = judged.checked.transactions.iter().flat_map(|it| &it.allowed);
     rows.extend(transactions::allowed_note(allowed.map(|it| it.kind).collect(), extent));
     rows.extend(crate::terminal::pauses::limits(judged));
     rows.extend(warnings::rows(&last_warnings, extent));
-    rows.extend(labelled("note", judged.assumed.clone()));
-    if let Some(reads) = judged.unchecked_reads {
+    rows.extend(labelled("note", judged.import.assumed.clone()));
+    if let Some(reads) = judged.import.unchecked_reads {
         let reads = counted(reads, "read");
         let text = format!(
             "not checked: {reads} of nil; --nil-reads absent checks that the key was absent"
@@ -204,15 +203,15 @@ fn measurements(judged: &Verdict, columns: usize, extent: Extent) -> Vec<EndingR
     }
     // A page has a table of all requests.
     rows.extend(requests::rows(judged, if columns == 0 { Extent::Brief } else { extent }));
-    rows.extend(judged.liveness.iter().flat_map(|it| progress::rows(it, judged, extent)));
-    rows.extend(labelled("modes", judged.modes.iter().map(mode).collect()));
+    rows.extend(judged.reports.liveness.iter().flat_map(|it| progress::rows(it, judged, extent)));
+    rows.extend(labelled("modes", judged.cluster.modes.iter().map(mode).collect()));
     rows.extend(tested::clients(judged, extent));
     rows
 }
 
 /// Returns the target and its versions.
 fn context(judged: &Verdict) -> impl Iterator<Item = EndingRow> {
-    let versions: Vec<String> = judged.versions.iter().map(ToString::to_string).collect();
+    let versions: Vec<String> = judged.setup.versions.iter().map(ToString::to_string).collect();
     let versions =
         (!versions.is_empty()).then(|| EndingRow::prose("versions", versions.join(" · ")));
     std::iter::once(EndingRow::prose("target", tested::target(judged))).chain(versions)
@@ -243,14 +242,15 @@ pub fn word(judged: &Verdict) -> &'static str {
 }
 
 fn verdict(judged: &Verdict) -> EndingRow {
-    let of_episodes = judged.interleavings.as_ref();
+    let of_episodes = judged.reports.interleavings.as_ref();
     let of_episodes = of_episodes.and_then(|it| interleavings::headline(it, judged));
-    let of_liveness = || judged.liveness.as_ref().and_then(progress::headline);
+    let of_liveness = || judged.reports.liveness.as_ref().and_then(progress::headline);
     let (tone, reason) = match judged.result() {
-        RunVerdict::Valid if judged.unchecked.is_empty() => (Tone::Good, valid(judged)),
-        RunVerdict::Valid => {
-            (Tone::Good, format!("{}; not checked: {}", valid(judged), listed(&judged.unchecked)))
-        }
+        RunVerdict::Valid if judged.import.unchecked.is_empty() => (Tone::Good, valid(judged)),
+        RunVerdict::Valid => (
+            Tone::Good,
+            format!("{}; not checked: {}", valid(judged), listed(&judged.import.unchecked)),
+        ),
         RunVerdict::Unknown => (Tone::Unsure, of_liveness().unwrap_or_else(|| unknown(judged))),
         RunVerdict::Stuck | RunVerdict::Invalid => (Tone::Bad, failures::headline(judged)),
     };
@@ -259,7 +259,7 @@ fn verdict(judged: &Verdict) -> EndingRow {
 
 /// Returns true if an import skipped all that succeeded, which no log explains.
 fn is_all_skipped(judged: &Verdict) -> bool {
-    judged.has_gap() && !judged.unchecked.is_empty()
+    judged.has_gap() && !judged.import.unchecked.is_empty()
 }
 
 fn mode(mode: &ModeEffect) -> String {
@@ -269,7 +269,7 @@ fn mode(mode: &ModeEffect) -> String {
 
 fn valid(judged: &Verdict) -> String {
     let number = tested::operations(judged);
-    let number = number.saturating_sub(judged.unchecked_reads.unwrap_or(0));
+    let number = number.saturating_sub(judged.import.unchecked_reads.unwrap_or(0));
     let (total, are) = (counted(number, "operation"), if number == 1 { "is" } else { "are" });
     if let Some(parts) = judged.parts {
         return format!("{}, each checked separately; {total}", counted(parts.total(), "part"));
@@ -277,7 +277,7 @@ fn valid(judged: &Verdict) -> String {
     if let Some(transactions) = &judged.checked.transactions {
         return transactions::valid(judged, transactions);
     }
-    let counts = judged.key_counts;
+    let counts = judged.reports.key_counts;
     let are_counted = counts.before.is_some() && counts.after.is_some();
     let counted_too = if are_counted { ", and every key is accounted for" } else { "" };
     let keys = tested::keys(judged);
@@ -324,14 +324,14 @@ fn unknown(judged: &Verdict) -> String {
     if judged.checked.transactions.as_ref().is_some_and(|it| it.undecided.is_some()) {
         return "the transactions could not be decided".to_owned();
     }
-    if let Some(exit) = judged.ended_by_themselves.iter().find(|it| it.is_machine_trouble()) {
+    if let Some(exit) = judged.cluster.exits.iter().find(|it| it.is_machine_trouble()) {
         let cause = match exit.fatal_record() {
             Some(_) => "exited because of a problem with this machine",
             None => "was killed from outside, possibly by the OOM killer",
         };
         return format!("{} {cause}", exit.process);
     }
-    match judged.ended_by_themselves.len() {
+    match judged.cluster.exits.len() {
         0 => {}
         1 => return "a cluster process exited unexpectedly".to_owned(),
         number => {
@@ -386,21 +386,21 @@ fn remedy(judged: &Verdict, around: &RunContext) -> Option<String> {
     if judged.parts.is_some() {
         return Some("run jepsen-tikv check on the parts that were kept".to_owned());
     }
-    if !judged.ended_by_themselves.is_empty() {
+    if !judged.cluster.exits.is_empty() {
         let mut names: Vec<String> =
-            judged.ended_by_themselves.iter().map(|it| it.process.clone()).collect();
+            judged.cluster.exits.iter().map(|it| it.process.clone()).collect();
         names.sort();
         names.dedup();
         return Some(format!("read the log of {} in {logs}", listed(&names)));
     }
-    if let Some(Unhealthy { paused, .. }) = judged.not_whole.as_ref() {
+    if let Some(Unhealthy { paused, .. }) = judged.cluster.unhealthy.as_ref() {
         return Some(match paused.as_slice() {
             [] => format!("see {logs} for the cause"),
             paused => format!("find out what paused {}, and see {logs}", listed(paused)),
         });
     }
     let is_unseen = judged.findings.iter().any(is_scenario_result);
-    let has_ended_early = judged.ended_early.is_some();
+    let has_ended_early = judged.workload.ended_early.is_some();
     if is_unseen && has_ended_early {
         return Some("let the run finish".to_owned());
     }
@@ -414,7 +414,7 @@ fn remedy(judged: &Verdict, around: &RunContext) -> Option<String> {
         );
     }
     // Its reasons have their own advice.
-    let has_bounds = judged.liveness.as_ref().is_some_and(|it| it.service_bounds.is_some());
+    let has_bounds = judged.reports.liveness.as_ref().is_some_and(|it| it.service_bounds.is_some());
     let lacks_a_bound = judged.of_kind(Kind::MissingEvidence).any(|it| it.detail().is_some());
     if has_bounds && !has_ended_early && (lacks_a_bound || !judged.has(Kind::Vacuous)) {
         return None;
@@ -440,27 +440,30 @@ fn remedy(judged: &Verdict, around: &RunContext) -> Option<String> {
 
 /// Returns the advice for a run that tested too little.
 fn remedy_for_vacuous(judged: &Verdict, logs: &str) -> String {
-    let ok: u64 = judged.operations.values().map(|counts| counts.ok).fold(0, u64::saturating_add);
-    let uncounted = match judged.transactions.as_ref() {
+    let ok: u64 =
+        judged.workload.operations.values().map(|counts| counts.ok).fold(0, u64::saturating_add);
+    let uncounted = match judged.reports.transactions.as_ref() {
         Some(transactions) => transactions.unread > 0,
-        None => judged.key_counts.before.is_none() || judged.key_counts.after.is_none(),
+        None => {
+            judged.reports.key_counts.before.is_none() || judged.reports.key_counts.after.is_none()
+        }
     };
     if judged.needs_newer_release() {
         "leave out what this release lacks, or test a newer one".to_owned()
-    } else if !judged.suspensions_ns.is_empty() {
+    } else if !judged.reports.suspensions.times_ns.is_empty() {
         "run it again without suspending the tester".to_owned()
     } else if judged.has(Kind::DoubtfulStall) {
         "run it again on a less busy machine, or with a lower --rate".to_owned()
-    } else if judged.unchecked_reads.is_some() {
+    } else if judged.import.unchecked_reads.is_some() {
         "reads of nil assert nothing: pass --nil-reads absent if they found the key absent"
             .to_owned()
     } else if ok > 0 && !reads_any(judged) {
         "add reads to the workload: writes alone cannot show a violation".to_owned()
-    } else if ok == 0 || uncounted && judged.ended_early.is_none() {
+    } else if ok == 0 || uncounted && judged.workload.ended_early.is_none() {
         format!("see {logs} for why the cluster was unavailable")
-    } else if !judged.planned.is_empty() && judged.confirmed_faults().next().is_none() {
+    } else if !judged.setup.planned.is_empty() && judged.confirmed_faults().next().is_none() {
         "run it longer (--time): no fault was confirmed".to_owned()
-    } else if let Some(mode) = judged.modes.iter().find(|mode| mode.times == 0) {
+    } else if let Some(mode) = judged.cluster.modes.iter().find(|mode| mode.times == 0) {
         if crate::terminal::stored_text::is_failpoint(mode) {
             format!(
                 "check the name in {}: TiKV accepts any name, and this failpoint was never hit",
@@ -477,7 +480,7 @@ fn remedy_for_vacuous(judged: &Verdict, logs: &str) -> String {
 /// Returns true if the clients sent anything but plain writes.
 fn reads_any(judged: &Verdict) -> bool {
     let writes = ["put", "batch-put", "delete", "batch-delete", "delete-range"];
-    judged.operations.keys().any(|name| !writes.contains(&name.as_str()))
+    judged.workload.operations.keys().any(|name| !writes.contains(&name.as_str()))
 }
 
 /// Returns true if a finding is among the rows `seen`.
@@ -500,7 +503,7 @@ fn reasons(
         Kind::Exit | Kind::Episode | Kind::Interrupted => false,
         // The stall says what the cluster lacked.
         Kind::Unhealthy if judged.has(Kind::Stall) => {
-            judged.not_whole.as_ref().is_some_and(|it| !it.paused.is_empty())
+            judged.cluster.unhealthy.as_ref().is_some_and(|it| !it.paused.is_empty())
         }
         Kind::Vacuous => !is_invalid,
         Kind::MissingEvidence => !has_new_grave_failure(judged),
@@ -534,8 +537,7 @@ fn ended_by_themselves(judged: &Verdict) -> Vec<String> {
         let record = record.unwrap_or_default();
         format!("{process} exited unexpectedly ({status}) after {}{record}", about(it.at_ns))
     };
-    let all: Vec<_> =
-        judged.ended_by_themselves.iter().filter(|it| it.finding().is_none()).collect();
+    let all: Vec<_> = judged.cluster.exits.iter().filter(|it| it.finding().is_none()).collect();
     let mut lines: Vec<String> = all.iter().take(REASONS_MAX).copied().map(said).collect();
     if let ([only], [line]) = (all.as_slice(), lines.as_mut_slice())
         && only.fatal_record().is_none()
@@ -554,7 +556,7 @@ fn ended_by_themselves(judged: &Verdict) -> Vec<String> {
 
 /// Returns the findings of an experiment, the worst first.
 fn experiment(judged: &Verdict) -> Vec<String> {
-    let mut findings: Vec<_> = judged.scenario.iter().collect();
+    let mut findings: Vec<_> = judged.reports.scenario.iter().collect();
     findings.sort_by_key(|finding| match finding.weight {
         Weight::Invalid | Weight::Stuck => 0,
         Weight::Unknown => 1,

@@ -136,8 +136,9 @@ fn in_full(judged: &Verdict, it: &Explanation, room: usize, extent: Extent) -> V
         let own = Counterexample { operations, ..Counterexample::default() };
         let found = if is_undrawn || it.is_of_transactions() { found } else { &own };
         rows.extend(found.drawing.iter().filter(|_| is_undrawn).map(EndingRow::drawn));
-        let notes =
-            places(found, &judged.places).into_iter().chain(size_note(found).map(str::to_owned));
+        let notes = places(found, &judged.import.places)
+            .into_iter()
+            .chain(size_note(found).map(str::to_owned));
         rows.extend(notes.map(|note| EndingRow::prose("", note)));
     }
     rows.extend(details(it));

@@ -15,7 +15,6 @@ use findings::Status;
 use judge::{
     Verdict,
     measurements::{fault_effect::FaultJudged, region_service::Gap},
-    verdict::service::worst_gap,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::count;
@@ -28,7 +27,7 @@ const BRIEF_ROWS_MAX: usize = 2;
 const GUTTER: usize = 2;
 
 fn is_setting(judged: &Verdict, fault: &FaultJudged) -> bool {
-    !judged.scenario.is_empty() && fault.seen.only_replicas
+    !judged.reports.scenario.is_empty() && fault.seen.only_replicas
 }
 
 /// Returns the confirmed faults of each kind, in the order of the kinds' longest gaps.
@@ -37,7 +36,7 @@ fn kinds(judged: &Verdict) -> Vec<(String, Vec<&FaultJudged>)> {
     // A file may have as many names as faults.
     let mut places = BTreeMap::new();
     for fault in judged.confirmed_faults().filter(|fault| !is_setting(judged, fault)) {
-        let step = fault.seen.steps.first().filter(|_| !judged.scenario.is_empty());
+        let step = fault.seen.steps.first().filter(|_| !judged.reports.scenario.is_empty());
         // A step of an experiment bears the experiment's name.
         let name = step.map_or_else(|| fault.seen.shown_name(), |step| step.f.name().into());
         let place = *places.entry(name.clone()).or_insert(kinds.len());
@@ -48,7 +47,7 @@ fn kinds(judged: &Verdict) -> Vec<(String, Vec<&FaultJudged>)> {
     }
     // The kind with the longest gap comes first.
     kinds.sort_by_cached_key(|(_, faults)| {
-        std::cmp::Reverse(faults.iter().map(|it| worst_gap(judged, it).length_ns).max())
+        std::cmp::Reverse(faults.iter().map(|it| judged.nemesis.worst_gap(it).length_ns).max())
     });
     kinds
 }
@@ -110,7 +109,8 @@ pub fn summary(judged: &Verdict) -> Vec<String> {
         let each = kinds.iter().take(ROWS_MAX);
         let each = each.map(|(kind, faults)| format!("{kind}{JOINT}×{}", faults.len()));
         let each = each.chain(others(&kinds).map(|others| others + " (--details lists them)"));
-        let gaps = kinds.iter().flat_map(|(_, faults)| faults).map(|it| worst_gap(judged, it));
+        let gaps =
+            kinds.iter().flat_map(|(_, faults)| faults).map(|it| judged.nemesis.worst_gap(it));
         let longest = gaps.max_by_key(|it| it.length_ns).map_or_default(gap_length);
         let longest = format!(" · longest{JOINT}gap{JOINT}in{JOINT}service{JOINT}{longest}");
         // The clients see an outage's ends at other times than the probes, whose length is stated.
@@ -130,13 +130,13 @@ fn is_churn(faults: &[&FaultJudged]) -> bool {
 pub(crate) fn untested(judged: &Verdict) -> Option<String> {
     // For each kind: the faults that began, and those of them without an observed effect.
     let mut kinds: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
-    for fault in &judged.faults {
+    for fault in &judged.nemesis.faults {
         let (begun, unconfirmed) = kinds.entry(&fault.seen.name).or_default();
         *begun += 1;
         *unconfirmed += u64::from(!fault.seen.confirmed && !is_setting(judged, fault));
     }
     // That a run which ended early left out faults goes without saying.
-    let planned = judged.planned.iter().filter(|_| judged.ended_early.is_none());
+    let planned = judged.setup.planned.iter().filter(|_| judged.workload.ended_early.is_none());
     let missing = planned
         .map(|(kind, all)| (&**kind, all.saturating_sub(kinds.get(&**kind).map_or(0, |it| it.0))));
     let unconfirmed = kinds.iter().map(|(kind, it)| (*kind, it.1));
@@ -165,10 +165,16 @@ pub(crate) fn shown_name(judged: &Verdict, name: &str) -> String {
     if !name.contains('@') {
         return name.to_owned();
     }
-    let own = judged.faults.iter().find(|it| it.seen.name == name && !it.seen.stores.is_empty());
+    let own =
+        judged.nemesis.faults.iter().find(|it| it.seen.name == name && !it.seen.stores.is_empty());
     match own {
         Some(it) => it.seen.shown_name(),
-        None if judged.versions.iter().any(|it| it.component.eq_ignore_ascii_case("tikv")) => {
+        None if judged
+            .setup
+            .versions
+            .iter()
+            .any(|it| it.component.eq_ignore_ascii_case("tikv")) =>
+        {
             histories::fault::name_by_order(name)
         }
         None => name.to_owned(),
@@ -180,7 +186,7 @@ pub(crate) fn shown_name(judged: &Verdict, name: &str) -> String {
 pub fn never_led(judged: &Verdict) -> Option<String> {
     let matters =
         |fault: &FaultJudged| fault.seen.requested().is_some_and(|it| it.action.is_choreography());
-    judged.faults.iter().any(matters).then(|| judged.leaders.describe()).flatten()
+    judged.nemesis.faults.iter().any(matters).then(|| judged.nemesis.leaders.describe()).flatten()
 }
 
 /// Returns the effects of one fault and its errors. The absence of an effect is explained.
@@ -197,7 +203,9 @@ pub fn effects(judged: &Verdict, fault: &FaultJudged) -> Vec<String> {
             (_, Some(false)) => "a majority was down",
             _ if fault.unavailable() => "unavailable for most of the fault",
             (true, _) => "leader unchanged",
-            _ if worst_gap(judged, fault).region.is_some() => "a region was unavailable meanwhile",
+            _ if judged.nemesis.worst_gap(fault).region.is_some() => {
+                "a region was unavailable meanwhile"
+            }
             (false, Some(true)) => "no outage, as expected with a majority running",
             (false, _) => "none observed",
         };
@@ -248,8 +256,13 @@ fn effect(faults: &[&FaultJudged]) -> String {
         // Each fault did something else: the first is an example.
         let example = if seen.len() > 1 { "for example, " } else { "" };
         // The rest is in the report.
-        let ends: &[char] = if is_churn(faults) { &[] } else { &[',', ':'] };
-        let brief = seen.first().and_then(|effect| effect.split(ends).next());
+        let brief = seen.first().map(|effect| {
+            if is_churn(faults) {
+                effect.as_str()
+            } else {
+                crate::terminal::stored_text::first_clause(effect)
+            }
+        });
         parts.extend(brief.map(|effect| format!("{example}{effect}")));
     }
     parts.join(", ")
@@ -258,7 +271,7 @@ fn effect(faults: &[&FaultJudged]) -> String {
 /// Returns the longest gap of a kind, and words that say if it was expected.
 fn gap(judged: &Verdict, faults: &[&FaultJudged]) -> String {
     let gaps = faults.iter().map(|fault| {
-        let gap = worst_gap(judged, fault);
+        let gap = judged.nemesis.worst_gap(fault);
         let is_long = gap.length_ns > fault.seen.end_ns.saturating_sub(fault.seen.begin_ns) / 2;
         (gap, is_long && fault.seen.leaves_majority() == Some(false))
     });

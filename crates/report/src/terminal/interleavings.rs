@@ -7,7 +7,7 @@ use crate::terminal::{
 };
 use episodes::{FindingReport, SequenceRow, Severity};
 use findings::{Kind, RunVerdict, Standing, bugs, known_names, standing};
-use judge::verdict::Interleavings;
+use judge::checks::search_report::Interleavings;
 use plan::Plan;
 use text::{
     shell::shell_word,
@@ -193,7 +193,7 @@ mod tests {
     #[test]
     fn a_note_is_not_counted_as_a_new_finding() {
         let mut judged = judge::Verdict::of_nothing("");
-        judged.interleavings.get_or_insert_default();
+        judged.reports.interleavings.get_or_insert_default();
         let finding = |name| Finding::new(Kind::Episode, name, "");
         let (mut known, mut note) = (finding("lost change"), finding("lost concurrent change"));
         (known.known, note.severity) = (Some("pd-drops-evictions".into()), Severity::Leak);

@@ -18,14 +18,15 @@ const REASON_MAX: usize = 100;
 
 /// Returns the rows about stress, activity and the extent of the comparison.
 pub fn rows(judged: &Verdict, detail: Extent) -> Vec<EndingRow> {
-    let activity = judged.server_activity.clone().unwrap_or_default();
+    let activity = judged.cluster.server_activity.clone().unwrap_or_default();
     let stress = stress(&activity);
     let mut counts = activity.counts;
     let checks = counts.remove(ServerActivity::CONSISTENCY_CHECKS).filter(|checks| *checks > 0);
     let shows_work = detail != Extent::Brief || !stress.is_empty();
     let events = counts.iter().filter(|(_, times)| shows_work && **times > 0);
     let events = events.map(|(event, times)| format!("{event}{JOINT}{}", count(*times)));
-    let mut replicas: Vec<String> = judged.replica_comparison.iter().flat_map(extent).collect();
+    let mut replicas: Vec<String> =
+        judged.reports.replica_comparison.iter().flat_map(extent).collect();
     replicas.extend(checks.map(|it| format!("{} passed", counted(it, "consistency check"))));
     let rows = [
         ("stress", stress),

@@ -10,7 +10,7 @@ use text::words::{count, listed};
 pub(crate) fn key_counts(judged: &Verdict) -> Option<EndingRow> {
     let words =
         |(before, after)| format!("{}, then {} after one more put", count(before), count(after));
-    let healed = judged.key_counts.before.zip(judged.key_counts.after);
+    let healed = judged.reports.key_counts.before.zip(judged.reports.key_counts.after);
     let check = judged.checks.iter().find(|it| it.check == PAUSED_COUNT);
     // The parts of a long run add up their figures.
     let figure = |name| check.filter(|_| judged.parts.is_none())?.covered.get(name).copied();
@@ -70,7 +70,7 @@ pub(crate) fn limits(judged: &Verdict) -> Option<EndingRow> {
     let faults = || judged.confirmed_faults().map(|it| &it.seen);
     let pairs = || faults().filter(|it| it.requested().is_some_and(is_pair));
     let is_requested =
-        judged.requested_faults.iter().any(|it| Fault::named(it).is_some_and(is_pair));
+        judged.setup.requested_faults.iter().any(|it| Fault::named(it).is_some_and(is_pair));
     if !is_requested || judged.validity != Validity::Valid {
         return None;
     }

@@ -71,7 +71,7 @@ fn in_short(it: &Liveness, judged: &judge::Verdict) -> Vec<EndingRow> {
 
 /// The measured times.
 fn times(it: &Liveness, judged: &judge::Verdict) -> Vec<EndingRow> {
-    let is_real = !judged.versions.is_empty();
+    let is_real = !judged.setup.versions.is_empty();
     let row = |label, subject, spread: Spread, noun, bound: String| {
         let [median, worst] = [spread.median_ms, spread.worst_ms].map(seconds);
         let text = format!(
@@ -109,7 +109,7 @@ fn failover_bound(it: &Liveness, judged: &judge::Verdict) -> String {
         (it.topic, it.result) == (Topic::Bound, Status::NotTested)
             && matches!(&*it.name, "failover" | "--failover-max")
     });
-    let why = untested.map(|it| it.detail.split_once(", but ").map_or(&*it.detail, |it| it.1));
+    let why = untested.map(crate::terminal::stored_text::why_untested);
     let why = why.map_or_default(|why| format!(" not tested: {why}"));
     let slowest = it.faults.iter().max_by_key(|it| it.failover_ms);
     match slowest.and_then(|fault| it.failover_bound_ms(fault)) {

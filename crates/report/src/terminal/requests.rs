@@ -26,7 +26,9 @@ pub(crate) fn rows(judged: &Verdict, extent: Extent) -> Vec<EndingRow> {
     let with = |status| requests.iter().filter(move |it| it.result == status && !is_bystander(it));
     // The rows `faults` and `liveness` name these.
     let has_own_row = |it: &Requested| match it.topic {
-        Topic::Fault => judged.unscheduled_faults().is_none() && judged.interleavings.is_none(),
+        Topic::Fault => {
+            judged.unscheduled_faults().is_none() && judged.reports.interleavings.is_none()
+        }
         Topic::Bound => matches!(&*it.name, "failover" | "recovery"),
         _ => it.name == judge::checks::majority::NAME,
     };

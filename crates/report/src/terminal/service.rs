@@ -27,7 +27,8 @@ pub(crate) fn rows(it: &Liveness, judged: &Verdict) -> Vec<EndingRow> {
             EndingRow::prose("", format!("p99 {p99}")),
         ]);
         rows.extend((!memory.is_empty()).then(|| EndingRow::prose("", format!("MiB {memory}"))));
-        let seen = judged.faults.iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
+        let seen =
+            judged.nemesis.faults.iter().map(|it| &it.seen).find(|it| it.fault == fault.fault);
         let effects =
             seen.filter(|_| it.service_bounds.is_some()).map(|it| it.effects_shown().join("; "));
         rows.extend(effects.filter(|it| !it.is_empty()).map(|it| EndingRow::prose("effect", it)));

@@ -32,9 +32,10 @@ pub(crate) fn keys(judged: &Verdict) -> String {
 /// TiKV ran.
 pub(crate) fn target(judged: &Verdict) -> String {
     // Other programs' histories may have no clock, or one that began in 1970.
-    let ran = judged.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
-    let ran = ran.filter(|_| judged.served.is_none());
-    let time = match judged.ended_early {
+    let ran =
+        judged.workload.ended_ns.filter(|ns| (1_000_000_000..100_000_000_000_000_000).contains(ns));
+    let ran = ran.filter(|_| judged.workload.served.is_none());
+    let time = match judged.workload.ended_early {
         Some(early) => Some(early.to_string().replacen(" s", &format!("{JOINT}s"), 1)),
         None => ran.map(|ns| format!("ran {:.0}{JOINT}s", ns as f64 / 1e9)),
     };
@@ -42,29 +43,32 @@ pub(crate) fn target(judged: &Verdict) -> String {
         (TargetConfig::Embedded, "not TiKV; use --target binaries"),
         (TargetConfig::Simulated, "not TiKV; see test --target"),
     ];
-    let warning =
-        stand_ins.iter().find(|it| crate::terminal::stored_text::is_target(&judged.target, &it.0));
+    let warning = stand_ins
+        .iter()
+        .find(|it| crate::terminal::stored_text::is_target(&judged.setup.target, &it.0));
     let warning = warning.map(|it| it.1.replace(' ', &JOINT.to_string()));
-    let parts = [Some(judged.target.clone()), time, warning];
+    let parts = [Some(judged.setup.target.clone()), time, warning];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
 }
 
 /// Returns the share of the time in which clients were served, and their operations.
 pub(crate) fn clients(judged: &Verdict, extent: Extent) -> Vec<EndingRow> {
     let kinds = judged.after_load();
-    let Some(served) = judged.served else {
+    let Some(served) = judged.workload.served else {
         return vec![EndingRow::prose("clients", by_kind(kinds))];
     };
     let seconds = count(served.demanded_ms.saturating_add(500) / 1_000);
     let all = outcomes(kinds.values().copied().sum());
-    let worst = judge::verdict::service::worst_percent(judged);
+    let worst = judged.worst_region_percent();
     let worst = worst.map_or_default(|it| format!(" ({it}{JOINT}% in the worst region)"));
     let text = format!("served for {} % of {seconds} s{worst} · {all}", served.percent());
     let mut rows = vec![EndingRow::prose("clients", text)];
     if extent == Extent::Everything {
         rows.push(EndingRow::prose("", by_kind(kinds)));
-        let load = judged.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
-        rows.extend((!judged.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))));
+        let load = judged.workload.load.iter().map(|(kind, counts)| (kind.as_str(), *counts));
+        rows.extend(
+            (!judged.workload.load.is_empty()).then(|| EndingRow::prose("load", by_kind(load))),
+        );
     }
     rows
 }

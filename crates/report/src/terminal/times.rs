@@ -14,7 +14,7 @@ pub(crate) struct Times {
 
 impl Times {
     pub fn of(judged: &Verdict, failure: &Explanation) -> Self {
-        let is_short = judged.ended_ns.is_some_and(|ns| ns < 1_000_000_000);
+        let is_short = judged.workload.ended_ns.is_some_and(|ns| ns < 1_000_000_000);
         let steps = failure.example.iter().filter(|it| it.client.is_some());
         let mut steps: Vec<&Step> = steps.collect();
         steps.sort_by_key(|it| it.invoke_ns);

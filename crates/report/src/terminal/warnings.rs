@@ -4,7 +4,7 @@ use crate::terminal::{
     context::Extent,
     frame::{EndingRow, labelled},
 };
-use judge::verdict::Warning;
+use judge::Warning;
 
 /// The number of further cases that are listed without `--details`.
 const FURTHER_MAX: usize = 2;
@@ -30,10 +30,9 @@ mod tests {
 
     #[test]
     fn a_warning_names_its_cases_and_ends_with_advice() {
-        let mut judged = judge::Verdict::of_nothing("");
-        judged.audit.get_or_insert_default().warnings =
-            (1..=4).map(|region| format!("repair: region {region} is late")).collect();
-        let warnings = Warning::all(&judged);
+        let late = |region| format!("region {region} is late");
+        let first = Warning::new("audit", "repair", &late(1), "wait");
+        let warnings = [Warning { further: (2..=4).map(late).collect(), ..first }];
         let texts = |extent| -> Vec<String> {
             rows(&warnings, extent).iter().map(|row| row.text().to_string()).collect()
         };

@@ -230,14 +230,14 @@ mod tests {
         let dir = tempfile::tempdir().expect("a directory");
         let serves = watched(&[2], &dir.path().join("serves.jsonl"));
         assert_eq!(serves.result(), RunVerdict::Valid, "{:?}", serves.reasons);
-        let recovery = serves.recovery.clone().expect("it was looked at");
+        let recovery = serves.reports.recovery.clone().expect("it was looked at");
         assert_eq!((recovery.stuck, recovery.missing), (Vec::new(), None));
         // Every region was probed, the workload's by its own key.
-        assert!(serves.operations["put"].ok >= 5, "{:?}", serves.operations);
+        assert!(serves.workload.operations["put"].ok >= 5, "{:?}", serves.workload.operations);
 
         let stuck = watched(&[1, 2], &dir.path().join("stuck.jsonl"));
         assert_eq!(stuck.result(), RunVerdict::Stuck);
-        assert_eq!(stuck.recovery.as_ref().expect("it was looked at").stuck.len(), 5);
+        assert_eq!(stuck.reports.recovery.as_ref().expect("it was looked at").stuck.len(), 5);
         assert!(stuck.reasons[0].contains("liveness: 2"), "{:?}", stuck.reasons);
     }
 }

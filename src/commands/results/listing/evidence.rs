@@ -104,7 +104,7 @@ impl Evidence {
         let timeline = recording.finish(run.as_ref());
         let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
         let marked = judged.ok().and_then(|it| {
-            evidence.gaps.extend(it.assumed.iter().cloned());
+            evidence.gaps.extend(it.import.assumed.iter().cloned());
             evidence.mark_transactions(&it);
             evidence.mark_examples(&it);
             evidence.mark_keys(&it, args, key)?;

@@ -55,7 +55,7 @@ fn facts_of_run(run: &RunDirectory, id: &str) -> Vec<(String, String)> {
         );
     }
     if let Some(judgement) = judge::Verdict::read(run).ok().flatten() {
-        let counted = judgement.key_counts;
+        let counted = judgement.reports.key_counts;
         if let (Some(before), Some(after)) = (counted.before, counted.after) {
             add("Key count, before and after one more put", format!("{before}, {after}"));
         }

@@ -56,7 +56,7 @@ fn on_real_tikv_any_new_anomaly_of_transactions_counts() {
     let mut run = run_with(&[lost]);
     assert!(!Sought::of(&run).expect("a failure").is(&skew));
     let version = serde_json::json!([{"component": "tikv", "version": "8.5.7", "commit": ""}]);
-    run.versions = serde_json::from_value(version).expect("a version");
+    run.setup.versions = serde_json::from_value(version).expect("a version");
     let sought = Sought::of(&run).expect("a failure");
     assert!(sought.is(&skew) && !sought.is(&known(&skew, "bug")));
     assert!(!sought.is(&found(Kind::OldValue, "", "a")));

@@ -16,7 +16,7 @@ fn finding_of(bug: &str) -> Finding {
 fn excused(bug: &str, commit: &str) -> Verdict {
     let mut judged = Verdict::of_nothing("");
     let versions = json!([{ "component": "tikv", "version": "8.5.7", "commit": commit }]);
-    judged.versions = serde_json::from_value(versions).expect("versions");
+    judged.setup.versions = serde_json::from_value(versions).expect("versions");
     judged.findings = vec![finding_of(bug)];
     judged
 }

@@ -71,7 +71,8 @@ pub fn measure(plan: &Plan, judged: &Verdict, checked: &ChildEnd) -> Measurement
     let counts: OutcomeCounts = judged.after_load().into_values().sum();
     let worked_ms = judged.worked_ms(plan.config.time_ms);
     let under_test_s = worked_ms as f64 / 1e3;
-    let gap = judged.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
+    let gap =
+        judged.nemesis.faults.iter().map(|fault| fault.longest_gap_ns).max().unwrap_or_default();
     Measurements {
         operations: counts.total(),
         faults: judged.confirmed_faults().count() as u64,
@@ -79,8 +80,8 @@ pub fn measure(plan: &Plan, judged: &Verdict, checked: &ChildEnd) -> Measurement
         ok_per_second: if worked_ms == 0 { 0.0 } else { counts.ok as f64 / under_test_s },
         longest_gap_ms: gap as f64 / 1e6,
         check_ms: checked.took.as_secs_f64() * 1e3,
-        failover: judged.liveness.as_ref().and_then(liveness::Liveness::failover),
-        recovery: judged.liveness.as_ref().and_then(liveness::Liveness::recovery),
+        failover: judged.reports.liveness.as_ref().and_then(liveness::Liveness::failover),
+        recovery: judged.reports.liveness.as_ref().and_then(liveness::Liveness::recovery),
     }
 }
 

@@ -186,7 +186,7 @@ impl<'a> Steps<'a> {
             row.reached = reached(judged).collect();
             // A run on a held cluster is counted by nobody else.
             if is_held(test) {
-                covered.count(&test.cell.plan, &judged.coverage);
+                covered.count(&test.cell.plan, &judged.nemesis.coverage);
             }
         }
         // The second check can take minutes, in which the job may be killed.
@@ -254,7 +254,7 @@ impl<'a> Steps<'a> {
             && !has(|it| it == Program::Tikv)
         {
             let of = self.targets.subject(test);
-            for it in judged.into_iter().flat_map(|verdict| &verdict.versions) {
+            for it in judged.into_iter().flat_map(|verdict| &verdict.setup.versions) {
                 all.push(Build {
                     of: of.clone(),
                     ..Build::reported(&it.component, &it.version, &it.commit)
@@ -302,6 +302,6 @@ fn has_events(run: &RunDirectory) -> bool {
 
 /// Returns the situations that a run reached.
 fn reached(judgement: &Verdict) -> impl Iterator<Item = Sometimes> {
-    let reached = judgement.coverage.sometimes.iter().filter(|(_, reached)| **reached);
+    let reached = judgement.nemesis.coverage.sometimes.iter().filter(|(_, reached)| **reached);
     reached.map(|(situation, _)| *situation)
 }

@@ -124,7 +124,7 @@ impl Best {
     fn panic_of_tikv(&self) -> Option<&str> {
         let judged = self.evidence.as_ref()?.judged.as_ref().ok()?;
         let own = || judged.findings.iter().filter(|finding| self.sought.is(finding));
-        let crash = judged.crashes.iter().find(|crash| {
+        let crash = judged.cluster.crashes.iter().find(|crash| {
             let is_in_rust =
                 crash.diagnosis.location.as_ref().is_some_and(|at| at.contains(".rs:"));
             is_in_rust && own().any(|finding| finding.detail() == Some(&crash.signature))

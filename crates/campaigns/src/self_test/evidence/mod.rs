@@ -350,7 +350,11 @@ fn older(judged: &Verdict) -> impl Iterator<Item = Older<'_>> {
 }
 
 fn faults<'a>(judged: &'a Verdict, name: &'a str) -> impl Iterator<Item = &'a FaultJudged> {
-    judged.faults.iter().filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
+    judged
+        .nemesis
+        .faults
+        .iter()
+        .filter(move |fault| fault.seen.name == name && fault.seen.confirmed)
 }
 
 fn served_when_deposed(judged: &Verdict, accepts: fn(&Older<'_>) -> bool) -> Option<String> {
@@ -477,7 +481,7 @@ fn missing(scan: &checker::KeyCount) -> String {
 }
 
 fn skipped_at_bounds(judged: &Verdict) -> Option<String> {
-    let bounds = &judged.split_at;
+    let bounds = &judged.setup.split_at;
     let last_before_a_bound = |key: &Text| {
         bounds.iter().any(|bound| {
             let between = |it: &Text| it.0 > key.0 && it.0 < bound.0;

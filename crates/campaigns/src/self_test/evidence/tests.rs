@@ -82,7 +82,7 @@ fn judgement(faults: Vec<FaultJudged>, findings: Vec<Finding>) -> Verdict {
     let checked =
         HistoryVerdict { validity: Validity::Invalid, findings, ..HistoryVerdict::default() };
     Verdict {
-        faults,
+        nemesis: judge::run_reports::NemesisReport { faults, ..Default::default() },
         findings: judge::checks::operations::findings(&checked),
         checked,
         ..Verdict::default()
@@ -207,7 +207,7 @@ fn lost_keys_are_absent_after_the_fault_that_loses_them() {
 fn a_scan_skips_bounds_only_where_each_missing_key_is_the_last_before_one() {
     let with_missing = |missing: &[&str], findings: Vec<Finding>| {
         let mut judgement = judgement(Vec::new(), findings);
-        judgement.split_at = vec![text("c"), text("e")];
+        judgement.setup.split_at = vec![text("c"), text("e")];
         judgement.checked.keys = ["a", "b", "c", "d", "e"]
             .map(|key| KeyVerdict {
                 key: text(key),

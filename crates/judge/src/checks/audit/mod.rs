@@ -7,58 +7,34 @@
 //! - A failed snapshot is a finding in any run.
 
 pub(crate) mod known_snapshots;
+mod report;
 mod snapshots;
 #[cfg(test)]
 pub(crate) mod tests;
 
+pub use report::Audit;
+
 use crate::{
-    Verdict,
     checks::{
-        check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
+        check::{Check, Outcome, announced, missing, stall, vacuous, violation},
+        claim::{Claim, Premise},
+        facts::Facts,
         progress::LIVENESS,
     },
-    excuses::{Claim, Premise},
-    verdict::Audit,
+    reading::EventReader,
 };
 use evidence::{
-    Header, Promise, Record,
+    Header, MalformedRecord, Promise, Record,
     audit_limits::Limit,
     quoted,
     records::audit::{AuditRecord, Change, Flaw, Lasting, NAME, Part, Report, Seen, Timers},
 };
-use findings::{Finding, Kind, Severity, Subject, excuse::Ground};
-use histories::{EventRef, WhatRef};
+use findings::{Finding, Kind, Subject, excuse::Ground};
+use histories::{Attempt, EventRef, WhatRef};
 use snapshots::Snapshots;
 use text::words::seconds;
 
 const NS_PER_MS: u64 = 1_000_000;
-
-impl Verdict {
-    /// Returns false if a round's audit ended with a discrepancy, even one that is only a warning.
-    pub fn came_to_rest(&self) -> bool {
-        self.audit.as_ref().is_none_or(|it| !it.has_discrepancy)
-    }
-
-    /// Says why the audit that a run owed decided nothing: no part examined anything, or one ended
-    /// without a result. Returns `None` if it owed none, or if the audit passed or failed.
-    pub fn undecided_audit(&self) -> Option<String> {
-        let Self { checks, findings, excused, audit, .. } = self;
-        checks.iter().find(|it| it.check == NAME)?.obliged.as_ref()?;
-        let own = || findings.iter().filter(|it| it.check == NAME);
-        if own().any(|it| it.severity.is_failure()) {
-            return None;
-        }
-        let doubt = own().find(|it| it.severity == Severity::Undecided);
-        if audit.iter().flat_map(|it| it.passed.values()).any(|count| *count > 0) {
-            return doubt.map(|it| it.sentence.clone());
-        }
-        let remark = audit.iter().flat_map(|it| it.notes.iter().chain(&it.warnings)).next();
-        let excuse = excused.iter().filter(|it| it.check == NAME).flat_map(|it| &it.excuses).next();
-        let why = remark.or(doubt.map(|it| &it.sentence)).or(excuse.map(|it| &it.evidence));
-        let why = why.map_or_default(|it| format!(": {it}"));
-        Some(format!("no part of the audit passed or failed{why}"))
-    }
-}
 
 #[derive(Debug, Default)]
 pub(crate) struct AuditCheck {
@@ -76,25 +52,16 @@ struct Recorded {
     at_ns: u64,
 }
 
-impl Check for AuditCheck {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, AuditRecord::PROMISE, "the results of the audit")
-            .filter(|_| !self.is_unsupported)
-    }
-
+impl EventReader for AuditCheck {
     fn reads_operations(&self) -> bool {
         false
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
         if let WhatRef::FaultInvoke(step) | WhatRef::FaultComplete(step) = event.what {
             self.snapshots.observe_fault(step);
         }
-        if let Some(record) = evidence::read(event).map_err(|error| error.to_string())? {
+        if let Some(record) = evidence::read(event)? {
             let at_ns = event.time_ns;
             match record {
                 AuditRecord::Timers(timers) => (self.timers, self.began_ns) = (Some(timers), at_ns),
@@ -106,15 +73,28 @@ impl Check for AuditCheck {
         }
         Ok(())
     }
+}
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+impl Check for AuditCheck {
+    type Report = Option<Audit>;
+
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, AuditRecord::PROMISE, "the results of the audit")
+            .filter(|_| !self.is_unsupported)
+    }
+
+    fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report> {
         let (mut outcome, mut audit) = self.check_parts(facts);
         if let Some(why) = &self.unread_log {
             let sentence = format!("a log was not searched for failed snapshots: {}", quoted(why));
             outcome.claims.push(gap(sentence));
         }
         self.snapshots.finish(&mut outcome, &mut audit);
-        outcome.reporting(|verdict| verdict.audit = audit)
+        outcome.with_report(audit)
     }
 }
 
@@ -151,7 +131,7 @@ impl AuditCheck {
                                 self.snapshots.trace(&it.discrepancy, &mut claim.finding);
                                 outcome.claims.push(claim);
                             }
-                            None => audit.warnings.push(recorded.warning(it)),
+                            None => outcome.warnings.push(audit.warn(name, &recorded.warning(it))),
                         }
                     }
                 }
@@ -229,7 +209,7 @@ impl Recorded {
 
     fn warning(&self, it: &Lasting) -> String {
         let doubt = self.report.doubt.as_ref().map(|why| format!(", but {why}"));
-        format!("{}: {}{}", self.report.part.name(), described(it), doubt.unwrap_or_default())
+        described(it) + &doubt.unwrap_or_default()
     }
 
     fn doubt(&self) -> Option<Premise> {

@@ -3,11 +3,8 @@
 //! PD replaces such a replica, so no client notices. But on a sound disk the snapshot's data was
 //! damaged or lost between two stores, which is a violation.
 
-use super::known_snapshots;
-use crate::{
-    checks::check::{Outcome, violation},
-    verdict::Audit,
-};
+use super::{known_snapshots, report::Audit};
+use crate::checks::check::{Outcome, violation};
 use evidence::{
     quoted,
     records::audit::{Discrepancy, FailedSnapshot},
@@ -67,7 +64,7 @@ impl Snapshots {
         for (failed, at_ns) in self.failed {
             let audit = audit.get_or_insert_default();
             if self.has_flipped_bit || self.faulty_disks.contains(&failed.store) {
-                audit.warnings.push(format!("damage after a disk fault: {failed}"));
+                outcome.warnings.push(audit.warn("damage after a disk fault", &failed.to_string()));
             } else {
                 outcome.findings.push(finding(&failed).at(Some(at_ns)));
             }

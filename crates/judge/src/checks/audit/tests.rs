@@ -65,7 +65,7 @@ fn only_a_guaranteed_flaw_that_outlasts_its_bound_fails() {
     ] {
         let assessed = round(&report(Part::Census, &lasting(flaw, seconds), None));
         assert_eq!((assessed.result(), assessed.came_to_rest()), (verdict, false), "{flaw}");
-        let warnings = assessed.audit.expect("an audit").warnings;
+        let warnings = assessed.reports.audit.expect("an audit").warnings;
         assert_eq!(warnings.len(), usize::from(verdict == Valid), "{flaw}");
     }
 }
@@ -151,7 +151,7 @@ fn a_failed_look_makes_a_round_unknown_and_an_ordinary_run_only_reports() {
     ordinary.header.clear();
     let assessed = ordinary.assess();
     assert_eq!((assessed.result(), assessed.came_to_rest()), (Valid, true));
-    assert_eq!(assessed.audit.expect("an audit").notes.len(), 2);
+    assert_eq!(assessed.reports.audit.expect("an audit").notes.len(), 2);
 }
 
 #[test]
@@ -173,7 +173,7 @@ fn a_failed_snapshot_is_a_violation_unless_a_disk_fault_or_the_machine_explains_
         // An ordinary run, whose cluster was not healthy enough for the other parts.
         let assessed = Run::default().with(&traffic()).with(&events).assess();
         assert_eq!(assessed.result(), verdict, "{events:?}");
-        let audit = assessed.audit.expect("an audit");
+        let audit = assessed.reports.audit.expect("an audit");
         assert_eq!((audit.failed_snapshots[0].store, audit.failed_snapshots[0].region), (4, 7));
         assert_eq!(audit.warnings.len(), usize::from(verdict == Valid));
     }

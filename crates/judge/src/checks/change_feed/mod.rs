@@ -3,24 +3,28 @@
 mod evidence;
 
 use crate::{
-    Verdict,
     checks::{
-        check::{Check, Facts, Found, Outcome, announced, missing, vacuous, violation},
+        check::{Check, Outcome, SoFar, announced, missing, vacuous, violation},
+        claim::{Claim, Premise},
         end::NAME as END_CHECK,
+        facts::Facts,
         observers,
     },
-    excuses::{Claim, Premise},
     measurements::traffic::Window,
+    reading::EventReader,
+    report::{Report, RunPart},
 };
 use ::evidence::{
-    Header, Promise, Record,
+    Header, MalformedRecord, Promise, Record,
     records::{
         ending::RunEnded,
         observers::{CHANGE_FEED, ObserverFinding, ObserverFindingKind, ObserverReport},
     },
 };
 use findings::{Finding, Kind};
+use histories::{Attempt, EventRef};
 use run_directory::{RunDirectory, plain_file};
+use serde::{Deserialize, Serialize};
 use std::{
     io::{BufReader, Read},
     path::{Path, PathBuf},
@@ -29,6 +33,25 @@ use transactions::change_feed::{Checked, Support, Violation};
 
 /// The name of the finding that the feed's file is missing or damaged.
 pub const UNREADABLE_FEED: &str = "unreadable feed";
+
+/// What the subscribers of the change feed received, and its violations.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct FeedReport {
+    /// The counts and violations.
+    pub observed: ObserverReport,
+    /// The evidence for the violations. Only their explanations store it.
+    #[serde(skip)]
+    pub evidence: Vec<explain::FeedEvidence>,
+}
+
+impl Report for FeedReport {
+    fn merge(&mut self, next: &Self, part: &RunPart) {
+        // A part with a violation is kept, and has the explanation.
+        let Self { observed, evidence: _ } = next;
+        self.observed.merge(observed, part);
+    }
+}
 
 /// The check of a history whose header announces a change feed.
 pub(crate) struct FeedCheck {
@@ -78,7 +101,19 @@ impl FeedCheck {
     }
 }
 
+impl EventReader for FeedCheck {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, _: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        Ok(())
+    }
+}
+
 impl Check for FeedCheck {
+    type Report = Option<FeedReport>;
+
     fn name(&self) -> &'static str {
         CHANGE_FEED
     }
@@ -87,16 +122,12 @@ impl Check for FeedCheck {
         announced(header, Promise::CHANGE_FEED, "a change feed that covers every written key")
     }
 
-    fn reads_operations(&self) -> bool {
-        false
-    }
-
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
         let all = self.is_expected.then(|| self.violations_so_far())?.into_iter().flatten();
-        Some(Box::new(Found(CHANGE_FEED, all.map(|it| violation(it.name, it.sentence)).collect())))
+        Some(SoFar::Findings(all.map(|it| violation(it.name, it.sentence)).collect()))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report> {
         if !self.is_expected {
             return Outcome::default();
         }
@@ -104,7 +135,7 @@ impl Check for FeedCheck {
         let (mut report, gap) = match self.checked() {
             Ok(checked) => {
                 evidence = checked.violations.iter().filter_map(|it| self.evidence(it)).collect();
-                reported(checked, may_be_cut(facts.header, facts.verdict))
+                reported(checked, may_be_cut(facts))
             }
             Err(why) => {
                 let sentence = format!("change-feed.jsonl was not checked: {why}");
@@ -114,26 +145,23 @@ impl Check for FeedCheck {
         };
         report.vacuous = gap.as_ref().map(|it| it.sentence.clone());
         // A feed stalls from its time until the end of the run.
-        let end_ns = facts.verdict.ended_ns.unwrap_or_default();
+        let end_ns = facts.workload.ended_ns.unwrap_or_default();
         let mut outcome = observers::outcome(&report, u64::MAX, |at_ns| match at_ns {
             Some(begin_ns) => Premise::Watched(Window { begin_ns, end_ns }),
             None => Premise::waited(Premise::WAIT_NS_MAX, end_ns),
         });
         outcome.claims.extend(gap.map(|it| Claim::new(it, [Premise::Healthy])));
-        outcome.reporting(|verdict| {
-            verdict.change_feed = Some(report);
-            verdict.feed_evidence = evidence;
-        })
+        outcome.with_report(Some(FeedReport { observed: report, evidence }))
     }
 }
 
 /// Returns true if the history may lack its last writes. One that does not record its end shows
 /// that by its missing final reads.
-fn may_be_cut(header: &Header, verdict: &Verdict) -> bool {
-    if header.promises(RunEnded::PROMISE) {
-        verdict.findings.iter().any(|it| it.check == END_CHECK)
+fn may_be_cut(facts: &Facts<'_>) -> bool {
+    if facts.header.promises(RunEnded::PROMISE) {
+        facts.findings.iter().any(|it| it.check == END_CHECK)
     } else {
-        verdict.has_gap()
+        facts.findings.iter().any(|it| matches!(it.kind, Kind::Vacuous | Kind::MissingEvidence))
     }
 }
 

@@ -2,8 +2,10 @@
 
 use super::NAME;
 use crate::{
-    checks::check::vacuous,
-    excuses::{Claim, Premise},
+    checks::{
+        check::vacuous,
+        claim::{Claim, Premise},
+    },
     measurements::traffic::Window,
 };
 use evidence::{

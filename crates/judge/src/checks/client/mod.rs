@@ -9,22 +9,24 @@ mod claims;
 mod tests;
 
 use crate::{
-    Verdict,
     checks::{
-        check::{Check, Facts, Outcome, announced, missing, vacuous},
-        requests::result_name,
+        check::{Check, Outcome, SoFar, announced, missing, vacuous},
+        claim::{Claim, Premise},
+        facts::Facts,
+        operation_kinds::result_name,
+        progress::LIVENESS,
     },
-    excuses::{Claim, Premise},
+    reading::EventReader,
 };
 use evidence::{
-    Header, Record, quoted,
+    Header, MalformedRecord, Record, quoted,
     records::client::{ClientReport, Recovery},
 };
 use findings::{
     Finding, Kind, Requested, Severity, Status, Topic,
     progress::{Attempts, Progress},
 };
-use histories::{EventRef, Process};
+use histories::{Attempt, EventRef, Process};
 
 /// The name of the check and of its result.
 pub const NAME: &str = "client";
@@ -38,7 +40,29 @@ pub(crate) struct ClientCheck {
     cluster: liveness::Checker,
 }
 
+impl EventReader for ClientCheck {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if event.process != Process::Nemesis {
+            return Ok(());
+        }
+        self.cluster
+            .observe(event)
+            .map_err(|error| MalformedRecord::named(event, LIVENESS, error))?;
+        if let Some(report) = evidence::read(event)? {
+            self.report = Some(report);
+            self.recorded_ns = event.time_ns;
+        }
+        Ok(())
+    }
+}
+
 impl Check for ClientCheck {
+    type Report = ();
+
     fn name(&self) -> &'static str {
         NAME
     }
@@ -47,31 +71,15 @@ impl Check for ClientCheck {
         announced(header, ClientReport::PROMISE, "the client's recovery after healing")
     }
 
-    fn reads_operations(&self) -> bool {
-        false
-    }
-
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        if event.process != Process::Nemesis {
-            return Ok(());
-        }
-        self.cluster.observe(event)?;
-        if let Some(report) = evidence::read(event).map_err(|error| error.to_string())? {
-            self.report = Some(report);
-            self.recorded_ns = event.time_ns;
-        }
-        Ok(())
-    }
-
     /// Only exits are known before the end of a run.
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
         let report = self.report.clone();
-        Some(Box::new(Self { report, recorded_ns: self.recorded_ns, ..Self::default() }))
+        Some(SoFar::Copy(Self { report, recorded_ns: self.recorded_ns, ..Self::default() }))
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn finish(self, facts: &Facts<'_>) -> Outcome {
         let Some(report) = &self.report else {
-            let search = facts.verdict.interleavings.as_ref().map(|search| &search.totals);
+            let search = facts.interleavings.map(|search| &search.totals);
             let claims = search.map_or_default(|totals| {
                 claims::of_attempts(totals.client.as_deref(), &totals.attempts)
             });
@@ -105,24 +113,24 @@ impl Check for ClientCheck {
             Requested::new(Topic::Operation, name, Status::NotTested, reason)
         });
         let results = [own].into_iter().chain(operation_results(report)).chain(lacking).collect();
-        let outcome = Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1);
+        let mut outcome = Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1);
         if surest.is_some_and(|(streak, _)| streak.doubt.is_none()) {
-            outcome.reporting(fail_failover_bound)
-        } else {
-            outcome
+            outcome.corrected_results = Some(with_failed_failover(facts.requests.to_vec()));
         }
+        outcome
     }
 }
 
 /// The bound has not passed if only the cluster met it.
-fn fail_failover_bound(verdict: &mut Verdict) {
+fn with_failed_failover(mut results: Vec<Requested>) -> Vec<Requested> {
     let names = [liveness::FAILOVER_MAX, liveness::Check::Failover.name()];
-    for bound in &mut verdict.requests {
+    for bound in &mut results {
         if bound.topic == Topic::Bound && names.contains(&bound.name.as_str()) {
             bound.result = Status::Failed;
             bound.detail = format!("the client exceeded it; the cluster: {}", bound.detail);
         }
     }
+    results
 }
 
 fn result(status: Status, detail: &str) -> Requested {

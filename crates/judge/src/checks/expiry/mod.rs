@@ -10,17 +10,21 @@ mod tests;
 mod writes;
 
 use crate::{
-    checks::check::{Check, Facts, Found, Outcome, vacuous, violation},
-    excuses::{Claim, Premise},
+    checks::{
+        check::{Check, Outcome, SoFar, vacuous, violation},
+        claim::{Claim, Premise},
+        facts::Facts,
+    },
     measurements::traffic::Window,
+    reading::EventReader,
 };
 use accesses::{for_each_write, returned};
 use clocks::Clocks;
-use evidence::Header;
+use evidence::{Header, MalformedRecord};
 use findings::{Finding, Requested, Status, Topic};
 use histories::{
-    Answer, AnswerRef, ClientId, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef,
-    Process, WhatRef, jsonl::Text,
+    Answer, AnswerRef, Attempt, ClientId, EventRef, FaultStep, Key, Operation, OperationRef,
+    OutcomeRef, Process, WhatRef, jsonl::Text,
 };
 use plan::config::WorkloadName;
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -179,20 +183,12 @@ impl ExpiryCheck {
     }
 }
 
-impl Check for ExpiryCheck {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        header.expiry_grace_ms.is_present().then_some("a read after the end of a TTL")
-    }
-
+impl EventReader for ExpiryCheck {
     fn reads_operations(&self) -> bool {
         self.is_needed
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
         self.has_worked |= event.observed(&FaultStep::ClientsWork).is_some();
         match (event.process, event.what) {
             _ if !self.is_needed => {}
@@ -206,12 +202,24 @@ impl Check for ExpiryCheck {
         }
         Ok(())
     }
+}
 
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        Some(Box::new(Found(NAME, Vec::from_iter(self.finding()))))
+impl Check for ExpiryCheck {
+    type Report = ();
+
+    fn name(&self) -> &'static str {
+        NAME
     }
 
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        header.expiry_grace_ms.is_present().then_some("a read after the end of a TTL")
+    }
+
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Findings(Vec::from_iter(self.finding())))
+    }
+
+    fn finish(self, facts: &Facts<'_>) -> Outcome {
         let is_promised = self.obliged(facts.header).is_some();
         let mut outcome = Outcome::of(self.finding()).covering("reads of expired keys", self.tests);
         let (status, detail) = match (self.late.len(), self.tests, self.keys_with_ttl.len()) {

@@ -9,9 +9,15 @@
 //! Such a request waits in the store's socket next to the messages that depose it. This check only
 //! reports coverage: a wrong response is found by the check of the operations.
 
-use crate::checks::check::{Check, Facts, Outcome};
+use crate::{
+    checks::{
+        check::{Check, Outcome},
+        facts::Facts,
+    },
+    reading::EventReader,
+};
 use evidence::{
-    Header,
+    Header, MalformedRecord,
     outages::{Loss, Outages},
 };
 use histories::{Attempt, EventRef, Operation, OperationRef, OutcomeRef, WhatRef};
@@ -72,33 +78,7 @@ impl FormerLeaders {
         }
     }
 
-    fn met_one(&self, region: RegionId, store: StoreId, attempt: &Attempt) -> bool {
-        self.replaced.get(&(region, store)).is_some_and(|it| {
-            let resumed_ns = self.outages.all[it.pause].end_ns;
-            (it.at_ns..resumed_ns).contains(&attempt.begin_ns) && attempt.end_ns > resumed_ns
-        })
-    }
-}
-
-impl Check for FormerLeaders {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, _: &Header) -> Option<&'static str> {
-        None
-    }
-
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        match event.what {
-            WhatRef::FaultInvoke(step) => self.outages.invoked(step, event.time_ns),
-            WhatRef::FaultComplete(step) => self.outages.completed(step, event.time_ns),
-            _ => {}
-        }
-        Ok(())
-    }
-
-    fn observe_attempts(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
+    fn attempted(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
         let WhatRef::Complete(operation, outcome) = event.what else { return };
         let name = match operation {
             OperationRef::Other(Operation::Scan { reverse: true, .. }) => "reverse-scan",
@@ -116,7 +96,42 @@ impl Check for FormerLeaders {
         }
     }
 
-    fn finish(self: Box<Self>, _: &Facts<'_>) -> Outcome {
+    fn met_one(&self, region: RegionId, store: StoreId, attempt: &Attempt) -> bool {
+        self.replaced.get(&(region, store)).is_some_and(|it| {
+            let resumed_ns = self.outages.all[it.pause].end_ns;
+            (it.at_ns..resumed_ns).contains(&attempt.begin_ns) && attempt.end_ns > resumed_ns
+        })
+    }
+}
+
+impl EventReader for FormerLeaders {
+    fn observe(
+        &mut self,
+        event: EventRef<'_>,
+        attempts: &[Attempt],
+    ) -> Result<(), MalformedRecord> {
+        match event.what {
+            WhatRef::FaultInvoke(step) => self.outages.invoked(step, event.time_ns),
+            WhatRef::FaultComplete(step) => self.outages.completed(step, event.time_ns),
+            WhatRef::Complete(..) if !attempts.is_empty() => self.attempted(event, attempts),
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+impl Check for FormerLeaders {
+    type Report = ();
+
+    fn name(&self) -> &'static str {
+        NAME
+    }
+
+    fn obliged(&self, _: &Header) -> Option<&'static str> {
+        None
+    }
+
+    fn finish(self, _: &Facts<'_>) -> Outcome {
         self.met
             .into_iter()
             .fold(Outcome::default(), |all, (name, count)| all.covering(name, count))

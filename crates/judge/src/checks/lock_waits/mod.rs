@@ -11,25 +11,29 @@
 mod deadlocks;
 mod overdue;
 mod recent;
+mod report;
 mod sleepers;
 #[cfg(test)]
 pub(crate) mod tests;
 
+pub use report::{LockWaits, NAME};
+
 use crate::{
-    checks::check::{Check, Facts, Found, Outcome, announced, missing},
-    excuses::{Claim, Premise},
+    checks::{
+        check::{Check, Outcome, SoFar, announced, missing},
+        claim::{Claim, Premise},
+        facts::Facts,
+    },
     measurements::traffic::Window,
-    verdict::LockWaits,
+    reading::EventReader,
 };
-use evidence::{Header, Record, quoted};
+use evidence::{Header, MalformedRecord, Record, quoted};
 use findings::Finding;
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 use recent::Recent;
 use std::collections::BTreeMap;
 use transactions::evidence::{Hang, KEPT_OPEN_MS, LockRecord, Release, Wait, WaitEnd};
 
-/// The name of the check.
-pub const NAME: &str = LockWaits::CHECK;
 const MS: u64 = 1_000_000;
 /// Every request that was sent this long ago is in the history.
 const SETTLED_NS: u64 = (KEPT_OPEN_MS + 4_000) * MS;
@@ -119,7 +123,7 @@ impl LockWaitCheck {
     /// Makes a finding of each suspect that no fault can explain, and a warning of the others.
     fn decide_suspects(&mut self, facts: &Facts<'_>) {
         let is_calm = |window: &Window| {
-            facts.verdict.faults.iter().all(|fault| {
+            facts.nemesis.faults.iter().all(|fault| {
                 fault.seen.begin_ns > window.end_ns
                     || fault.seen.settled_ns().saturating_add(AFTERMATH_NS) < window.begin_ns
             })
@@ -153,23 +157,13 @@ fn warn(warnings: &mut BTreeMap<&'static str, Warning>, name: &'static str, exam
     warnings.entry(name).or_insert(Warning { times: 0, first: example }).times += 1;
 }
 
-impl Check for LockWaitCheck {
-    fn name(&self) -> &'static str {
-        NAME
-    }
-
-    fn obliged(&self, header: &Header) -> Option<&'static str> {
-        announced(header, LockRecord::PROMISE, "requests for locks")
-    }
-
+impl EventReader for LockWaitCheck {
     fn reads_operations(&self) -> bool {
         false
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        let Some(record) =
-            evidence::read::<LockRecord>(event).map_err(|error| error.to_string())?
-        else {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        let Some(record) = evidence::read::<LockRecord>(event)? else {
             return Ok(());
         };
         self.waits.extend(record.waits);
@@ -185,12 +179,24 @@ impl Check for LockWaitCheck {
         }
         Ok(())
     }
+}
 
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        Some(Box::new(Found(NAME, self.claims.iter().map(|it| it.0.clone()).collect())))
+impl Check for LockWaitCheck {
+    type Report = Option<LockWaits>;
+
+    fn name(&self) -> &'static str {
+        NAME
     }
 
-    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, LockRecord::PROMISE, "requests for locks")
+    }
+
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Findings(self.claims.iter().map(|it| it.0.clone()).collect()))
+    }
+
+    fn finish(mut self, facts: &Facts<'_>) -> Outcome<Self::Report> {
         if self.obliged(facts.header).is_none() && self.waits.is_empty() && self.hang.is_none() {
             return Outcome::default();
         }
@@ -209,16 +215,14 @@ impl Check for LockWaitCheck {
         outcome.findings.extend(self.hang.map(|it| overdue::of_hang(it, &recent)));
         let if_awake = |(finding, window)| Claim::new(finding, [Premise::Awake(window)]);
         outcome.claims = self.claims.into_iter().map(if_awake).collect();
-        let warning = |(name, Warning { times, first })| match times {
-            1 => format!("{name}: {first}"),
-            _ => format!("{name}, {times} times; first, {first}"),
-        };
-        let warnings = self.warnings.into_iter().map(warning).collect();
-        let report = LockWaits { warnings, hang: self.hang };
+        let mut report = LockWaits { warnings: Vec::new(), hang: self.hang };
+        for (name, Warning { times, first }) in self.warnings {
+            outcome.warnings.push(report.warn(name, times, &first));
+        }
         for (name, count) in self.counts {
             outcome = outcome.covering(name, count);
         }
-        outcome.reporting(|verdict| verdict.lock_waits = Some(report))
+        outcome.with_report(Some(report))
     }
 }
 

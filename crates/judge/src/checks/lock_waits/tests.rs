@@ -40,7 +40,7 @@ fn assess(events: &[Value]) -> Verdict {
 fn result(waits: &[Value], releases: &[Value]) -> (RunVerdict, usize) {
     let waits = [waits, &grants("other", 0)].concat();
     let assessed = assess(&record(60, json!({ "waits": waits, "releases": releases })));
-    (assessed.result(), assessed.lock_waits.expect("a report").warnings.len())
+    (assessed.result(), assessed.reports.lock_waits.expect("a report").warnings.len())
 }
 
 fn deadlock(ms: Range<u64>, cycle: &[(u64, u64, &str)]) -> Value {
@@ -96,7 +96,7 @@ fn a_deadlock_from_a_wait_that_has_long_expired_is_wrong_unless_a_fault_delayed_
     assert_eq!(result(&renewed, &[]), (Valid, 1));
     let paused = assess(&[pause(5, 15), record(60, json!({ "waits": expired }))].concat());
     assert!(paused.findings.iter().all(|it| it.check != NAME), "{:?}", paused.findings);
-    assert_eq!(paused.lock_waits.expect("a report").warnings.len(), 1);
+    assert_eq!(paused.reports.lock_waits.expect("a report").warnings.len(), 1);
 }
 
 #[test]

@@ -13,18 +13,27 @@
 mod access;
 mod epochs;
 mod inferred;
+mod report;
 mod results;
 #[cfg(test)]
 pub(crate) mod tests;
 mod trials;
 
+pub use report::MajorityReport;
+pub(crate) use report::describe_uncertain;
 pub use results::summary;
 
-use crate::checks::check::{Check, Facts, Outcome};
+use crate::{
+    checks::{
+        check::{Check, Outcome, SoFar},
+        facts::Facts,
+    },
+    reading::EventReader,
+};
 use access::Access;
 use epochs::Epochs;
 use evidence::{
-    Header, Record,
+    Header, MalformedRecord, Record,
     outages::Outages,
     records::{membership::MembershipRecord, tester::Suspension},
 };
@@ -37,7 +46,7 @@ use std::path::Path;
 use trials::{Stake, Trial};
 
 /// The name of the check, and of its goal.
-pub const NAME: &str = crate::verdict::Warning::MAJORITY;
+pub const NAME: &str = "majority";
 
 /// With more regions than this, looking at all after each fault costs more than it saves.
 const SURVEYED_REGIONS_MAX: usize = 256;
@@ -129,7 +138,38 @@ impl MajorityCheck {
     }
 }
 
+impl EventReader for MajorityCheck {
+    fn observe(
+        &mut self,
+        event: EventRef<'_>,
+        attempts: &[Attempt],
+    ) -> Result<(), MalformedRecord> {
+        match (event.process, event.what) {
+            (Process::Client(client), WhatRef::Invoke(operation)) if self.is_alert => {
+                self.invoked(client, operation, event.time_ns);
+            }
+            (Process::Client(client), WhatRef::Complete(operation, outcome)) => {
+                if !self.open.is_empty() {
+                    self.completed(client, operation, outcome, event.time_ns);
+                }
+                if self.is_alert && !attempts.is_empty() {
+                    self.attempted(client, operation, outcome, attempts);
+                }
+            }
+            (_, WhatRef::FaultInvoke(step)) => self.observe_step(step, false, event.time_ns),
+            (_, WhatRef::FaultComplete(step)) => match evidence::read(event)? {
+                Some(record) => self.observe_record(record, event.time_ns),
+                None => self.observe_step(step, true, event.time_ns),
+            },
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
 impl Check for MajorityCheck {
+    type Report = MajorityReport;
+
     fn name(&self) -> &'static str {
         NAME
     }
@@ -138,48 +178,15 @@ impl Check for MajorityCheck {
         None
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        match (event.process, event.what) {
-            (Process::Client(client), WhatRef::Invoke(operation)) if self.is_alert => {
-                self.invoked(client, operation, event.time_ns);
-            }
-            (Process::Client(client), WhatRef::Complete(operation, outcome))
-                if !self.open.is_empty() =>
-            {
-                self.completed(client, operation, outcome, event.time_ns);
-            }
-            (_, WhatRef::FaultInvoke(step)) => self.observe_step(step, false, event.time_ns),
-            (_, WhatRef::FaultComplete(step)) => {
-                match evidence::read(event).map_err(|error| error.to_string())? {
-                    Some(record) => self.observe_record(record, event.time_ns),
-                    None => self.observe_step(step, true, event.time_ns),
-                }
-            }
-            _ => {}
-        }
-        Ok(())
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Findings(self.findings()))
     }
 
-    fn observe_attempts(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
-        if self.is_alert
-            && let (Process::Client(client), WhatRef::Complete(operation, outcome)) =
-                (event.process, event.what)
-        {
-            self.attempted(client, operation, outcome, attempts);
-        }
-    }
-
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        Some(Box::new(crate::checks::check::Found(NAME, self.findings())))
-    }
-
-    fn finish(mut self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn finish(mut self, facts: &Facts<'_>) -> Outcome<Self::Report> {
         self.confirm_inferred();
-        let examples = self.examples();
-        let uncertain = if examples.is_empty() { self.uncertain_requests() } else { Vec::new() };
-        self.outcome(facts).reporting(|verdict| {
-            verdict.served_without_majority = examples;
-            verdict.uncertain_requests = uncertain;
-        })
+        let violations = self.examples();
+        let uncertain_requests =
+            if violations.is_empty() { self.uncertain_requests() } else { Vec::new() };
+        self.outcome(facts).with_report(MajorityReport { uncertain_requests, violations })
     }
 }

@@ -2,11 +2,12 @@
 
 use super::{
     Access, MajorityCheck, NAME,
+    report::{UNCERTAIN_MAX, describe_uncertain},
     trials::{Request, Served, Trial},
 };
-use crate::{
-    checks::check::{Facts, Outcome, violation},
-    verdict::Warning,
+use crate::checks::{
+    check::{Outcome, violation},
+    facts::Facts,
 };
 use evidence::{
     outages::{Loss, Outage, has_majority},
@@ -16,9 +17,6 @@ use explain::words::moment;
 use findings::{Finding, Requested, Status, Subject, Topic};
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::counted;
-
-/// The number of undecided requests that a verdict names.
-const UNCERTAIN_MAX: usize = 20;
 
 /// The first of `all` violations of one kind.
 struct First<'a> {
@@ -181,7 +179,7 @@ impl MajorityCheck {
         let served = self.trials.iter().map(|it| it.served.len() as u64).sum();
         let undecided = if findings.is_empty() { served } else { 0 };
         let was_lost = !self.trials.is_empty()
-            || facts.verdict.confirmed_faults().any(|it| it.seen.leaves_majority() == Some(false));
+            || facts.nemesis.confirmed().any(|it| it.seen.leaves_majority() == Some(false));
         let result =
             |status, detail: &str| Some(Requested::new(Topic::Setting, NAME, status, detail));
         let failure = findings.first().and_then(|it| result(Status::Failed, &it.sentence));
@@ -194,9 +192,7 @@ impl MajorityCheck {
         }
         let result = match summary(&outcome.covered) {
             _ if failure.is_some() => failure,
-            None if undecided > 0 => {
-                result(Status::NotTested, &Warning::uncertain_majority(undecided))
-            }
+            None if undecided > 0 => result(Status::NotTested, &describe_uncertain(undecided)),
             // A run that recorded no memberships did not have this goal.
             _ if self.inference.is_some() => None,
             Some(summary) => result(Status::Passed, &summary),
@@ -221,9 +217,7 @@ pub fn summary(covered: &BTreeMap<String, u64>) -> Option<String> {
     let untested = ["writes", "reads"].into_iter().filter(|it| !covered.contains_key(*it));
     parts.extend(untested.map(|it| format!("{it} were not tested")));
     parts.extend(
-        covered
-            .get("undecided")
-            .map(|it| format!("besides those, {}", Warning::uncertain_majority(*it))),
+        covered.get("undecided").map(|it| format!("besides those, {}", describe_uncertain(*it))),
     );
     Some(parts.join("; "))
 }

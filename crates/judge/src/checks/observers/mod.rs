@@ -8,20 +8,25 @@ mod read_paths;
 mod tests;
 
 use crate::{
-    Verdict,
-    checks::check::{Check, Facts, Outcome, announced, missing, stall, vacuous, violation},
-    excuses::{Claim, Premise},
+    checks::{
+        check::{Check, Outcome, SoFar, announced, missing, stall, vacuous, violation},
+        claim::{Claim, Premise},
+        facts::Facts,
+    },
+    coverage::add_counts,
+    reading::EventReader,
+    report::{Report, RunPart},
 };
 use evidence::{
     Header, MalformedRecord, Promise, Record,
     migrate::PathResults,
     records::observers::{
-        CHANGE_FEED, ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS,
-        RaftFaultsReport, ReadPathsReport,
+        ObserverFindingKind, ObserverReport, RAFT_FAULTS, READ_PATHS, RaftFaultsReport,
+        ReadPathsReport,
     },
 };
 use findings::Kind;
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 
 /// Returns the findings and counts of a report. `recorded_ns` is the time of the report, and `awake` says when
 /// the tester had to run to see a stall with some time.
@@ -48,20 +53,15 @@ pub(crate) fn outcome(
     Outcome { covered: report.counts.clone(), ..Outcome::claiming(claims) }
 }
 
-impl Verdict {
-    /// The name of the faults that an observer injected. They are in no schedule or list of faults.
-    pub fn unscheduled_faults(&self) -> Option<&'static str> {
-        self.raft_faults.as_ref().map(|_| "Raft faults")
-    }
-
-    /// The report of each observer, with its name.
-    pub fn observers(&self) -> impl Iterator<Item = (&'static str, &ObserverReport)> {
-        let all = [
-            (RAFT_FAULTS, &self.raft_faults),
-            (CHANGE_FEED, &self.change_feed),
-            (READ_PATHS, &self.read_paths),
-        ];
-        all.into_iter().filter_map(|(name, report)| Some((name, report.as_ref()?)))
+impl Report for ObserverReport {
+    fn merge(&mut self, next: &Self, _: &RunPart) {
+        let Self { counts, findings, vacuous, paths } = next;
+        add_counts(&mut self.counts, counts);
+        self.findings.extend_from_slice(findings);
+        if self.vacuous.is_none() {
+            self.vacuous.clone_from(vacuous);
+        }
+        self.paths.extend(paths.clone());
     }
 }
 
@@ -73,7 +73,6 @@ pub(crate) struct ReportFinder {
     read: fn(EventRef<'_>) -> Result<Option<ObserverReport>, MalformedRecord>,
     /// The report as a noun phrase, and what its absence means.
     words: [&'static str; 2],
-    place: fn(&mut Verdict) -> &mut Option<ObserverReport>,
     is_expected: bool,
     /// The report, with its time.
     report: Option<(ObserverReport, u64)>,
@@ -87,7 +86,6 @@ impl ReportFinder {
             promise: RaftFaultsReport::PROMISE,
             read: |event| Ok(evidence::read(event)?.map(|RaftFaultsReport(report)| report)),
             words: ["the report of the Raft proxy", "the episodes of Raft faults did not end"],
-            place: |verdict| &mut verdict.raft_faults,
             is_expected: header.promises(RaftFaultsReport::PROMISE),
             report: None,
             reads: None,
@@ -100,7 +98,6 @@ impl ReportFinder {
             promise: ReadPathsReport::PROMISE,
             read: |event| Ok(evidence::read(event)?.map(|ReadPathsReport(report)| report)),
             words: ["the report of the read paths", "the clients of --read-paths did not end"],
-            place: |verdict| &mut verdict.read_paths,
             is_expected: header.promises(ReadPathsReport::PROMISE),
             report: None,
             reads: Some(PathResults::default()),
@@ -108,7 +105,23 @@ impl ReportFinder {
     }
 }
 
+impl EventReader for ReportFinder {
+    fn reads_operations(&self) -> bool {
+        self.reads.is_some()
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        self.reads.iter_mut().for_each(|it| it.observe(event));
+        if let Some(report) = (self.read)(event)? {
+            self.report = Some((report, event.time_ns));
+        }
+        Ok(())
+    }
+}
+
 impl Check for ReportFinder {
+    type Report = Option<ObserverReport>;
+
     fn name(&self) -> &'static str {
         self.name
     }
@@ -117,36 +130,22 @@ impl Check for ReportFinder {
         announced(header, self.promise, self.words[0])
     }
 
-    fn reads_operations(&self) -> bool {
-        self.reads.is_some()
-    }
-
     fn restarts_stores(&self) -> bool {
         self.is_expected && self.name == RAFT_FAULTS
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        self.reads.iter_mut().for_each(|it| it.observe(event));
-        if let Some(report) = (self.read)(event).map_err(|error| error.to_string())? {
-            self.report = Some((report, event.time_ns));
-        }
-        Ok(())
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Copy(Self { report: None, reads: None, ..*self }))
     }
 
-    fn so_far(&mut self) -> Option<Box<dyn Check>> {
-        Some(Box::new(Self { report: None, reads: None, ..*self }))
-    }
-
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report> {
         if !self.is_expected && self.report.is_none() {
             return Outcome::default();
         }
-        let place = self.place;
         let Some((report, recorded_ns)) = self.report else {
             let why = self.words[1];
             let report = ObserverReport { vacuous: Some(why.into()), ..ObserverReport::default() };
-            return Outcome::of([missing(why)])
-                .reporting(move |verdict| *place(verdict) = Some(report));
+            return Outcome::of([missing(why)]).with_report(Some(report));
         };
         let mut outcome = outcome(&report, recorded_ns, |at_ns| {
             Premise::waited(Premise::WAIT_NS_MAX, at_ns.unwrap_or(recorded_ns))
@@ -155,6 +154,6 @@ impl Check for ReportFinder {
             Some(reads) => read_paths::check(&reads, (&report, recorded_ns), facts, &mut outcome),
             None => outcome.findings.extend(report.vacuous.iter().map(vacuous)),
         }
-        outcome.reporting(move |verdict| *place(verdict) = Some(report))
+        outcome.with_report(Some(report))
     }
 }

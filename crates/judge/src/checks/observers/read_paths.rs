@@ -1,8 +1,9 @@
 //! Gives each read path of a concurrent run its result. A path that served must serve after healing.
 
-use crate::{
-    checks::check::{FRUITLESS_ATTEMPTS, Facts, Outcome, missing, never_worked, stall, vacuous},
-    excuses::{Claim, Premise},
+use crate::checks::{
+    check::{FRUITLESS_ATTEMPTS, Outcome, missing, never_worked, stall, vacuous},
+    claim::{Claim, Premise},
+    facts::Facts,
 };
 use evidence::{
     migrate::PathResults,
@@ -80,7 +81,7 @@ fn wrong_read(
     facts: &Facts<'_>,
 ) -> Option<String> {
     let own = report.findings.iter().find(|it| it.name == PathReport::wrong_rows(path));
-    let mut involved = facts.verdict.transaction_evidence.iter().flat_map(|it| &it.transactions);
+    let mut involved = facts.anomalies.iter().flat_map(|it| &it.transactions);
     let anomalous = involved.find(|it| Some(i128::from(it.client)) == client.map(i128::from));
     own.map(|it| it.sentence.clone())
         .or_else(|| Some(format!("its read at event {} is part of an anomaly", anomalous?.event)))

@@ -6,18 +6,25 @@ use super::{
     substitutes,
 };
 use crate::{
-    Verdict,
     checks::{
-        check::{Check, Facts, Outcome, missing, vacuous},
+        check::{Check, Outcome, missing, vacuous},
+        claim::{Claim, Premise},
         client,
         end::NAME as END_CHECK,
+        facts::Facts,
     },
-    excuses::{Claim, Premise},
     measurements::faults_seen::FaultSeen,
+    reading::EventReader,
+    report::{Report, RunPart},
 };
-use evidence::{Header, header::Ask, quoted, records::transactions::OptionsUsed};
+use evidence::{
+    Header, MalformedRecord,
+    header::{Ask, TestedVersion},
+    quoted,
+    records::transactions::OptionsUsed,
+};
 use findings::{Finding, Kind, Requested, Severity, Status};
-use histories::EventRef;
+use histories::{Attempt, EventRef};
 use plan::options::Evidence;
 use std::collections::BTreeMap;
 use transactions::{Feature, Support, TransactionOption};
@@ -34,7 +41,19 @@ pub(crate) struct RequestCheck {
     options: BTreeMap<String, u64>,
 }
 
+impl EventReader for RequestCheck {
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        self.operations.observe(event);
+        if let Some(OptionsUsed(counts)) = evidence::read(event)? {
+            self.options = counts;
+        }
+        Ok(())
+    }
+}
+
 impl Check for RequestCheck {
+    type Report = Vec<Requested>;
+
     fn name(&self) -> &'static str {
         REQUESTS
     }
@@ -43,22 +62,13 @@ impl Check for RequestCheck {
         header.requests.is_present().then_some("the effect of what was requested")
     }
 
-    fn observe(&mut self, event: EventRef<'_>) -> Result<(), String> {
-        self.operations.observe(event);
-        if let Some(OptionsUsed(counts)) =
-            evidence::read(event).map_err(|error| error.to_string())?
-        {
-            self.options = counts;
-        }
-        Ok(())
-    }
-
-    fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome {
+    fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report> {
         let mut asks = match facts.header.goals() {
             Ok(asks) => asks,
             Err(why) => {
                 let why = quoted(&why.to_string());
-                return Outcome::of([missing(format!("the header's requests are invalid: {why}"))]);
+                let gap = missing(format!("the header's requests are invalid: {why}"));
+                return Outcome::of([gap]).with_report(Vec::new());
             }
         };
         // Only the tester's own histories have a workload that was asked for.
@@ -66,11 +76,10 @@ impl Check for RequestCheck {
             asks.extend(self.operations.asks());
         }
         substitutes::note_untested(&mut asks, facts.header, &self.operations);
-        let run = facts.verdict;
-        let mut results = run.requests.clone();
+        let mut results = facts.requests.to_vec();
         let mut lacks = Vec::new();
         // A setting applies to the whole run. Faults and operations are marked once it is explained.
-        let has_failed = run.findings.iter().any(|it| it.severity.is_failure());
+        let has_failed = facts.findings.iter().any(|it| it.severity.is_failure());
         let fails = |it: &Ask| {
             has_failed && !matches!(it.topic, findings::Topic::Fault | findings::Topic::Operation)
         };
@@ -84,7 +93,7 @@ impl Check for RequestCheck {
                 }
                 results.remove(at);
             }
-            let (status, detail) = match self.effect(ask, run) {
+            let (status, detail) = match self.effect(ask, facts) {
                 Ok(figure) if fails(ask) => (Status::Failed, figure),
                 Ok(figure) => (Status::Passed, figure),
                 Err(why) => (Status::NotTested, why),
@@ -102,18 +111,27 @@ impl Check for RequestCheck {
             Claim::new(it, [Premise::FullLength, Premise::Healthy, Premise::NoFinding(explains)])
         };
         let mut unmet = unmet(&asks, &results);
-        unmet.retain(|it| run.findings.iter().all(|own| own.detail() != it.detail()));
+        unmet.retain(|it| facts.findings.iter().all(|own| own.detail() != it.detail()));
         // The trials cover only the plan's client, and a history may have none.
-        let is_explained = run.findings.iter().any(|own| own.check == client::NAME);
+        let is_explained = facts.findings.iter().any(|own| own.check == client::NAME);
         if facts.header.concurrency.is_present() && !is_explained {
             unmet.extend(self.operations.fruitless());
         }
-        Outcome::claiming(unmet.into_iter().map(claim)).covering(REQUESTS, tested as u64).reporting(
-            |verdict| {
-                verdict.requests = results;
-                verdict.lacks = lacks;
-            },
-        )
+        let outcome = Outcome::claiming(unmet.into_iter().map(claim));
+        Outcome { corrected_results: Some(results), ..outcome }
+            .covering(REQUESTS, tested as u64)
+            .with_report(lacks)
+    }
+}
+
+/// The requests that the servers' build ruled out. A long run lists each once.
+impl Report for Vec<Requested> {
+    fn merge(&mut self, next: &Self, _: &RunPart) {
+        for lack in next {
+            if !self.contains(lack) {
+                self.push(lack.clone());
+            }
+        }
     }
 }
 
@@ -131,14 +149,14 @@ pub(crate) fn unmet(asks: &[Ask], results: &[Requested]) -> Vec<Finding> {
 }
 
 impl RequestCheck {
-    fn effect(&self, ask: &Ask, run: &Verdict) -> Effect {
-        let episodes = run.interleavings.as_ref().map(|it| &it.totals);
+    fn effect(&self, ask: &Ask, facts: &Facts<'_>) -> Effect {
+        let episodes = facts.interleavings.map(|it| &it.totals);
         let of = |counts: Option<&BTreeMap<String, u64>>, name: &str| {
             let count = counts.ok_or(UNRECORDED)?.get(name).copied().unwrap_or(0);
             seen(count, format!("{name}: {count}"), format!("there were no {name}"))
         };
         match (&ask.shown_by, episodes) {
-            (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, run),
+            (Evidence::Fault(_) | Evidence::Faults(_), _) => of_faults(ask, facts),
             (Evidence::Operation, _) => match self.operations.of(&ask.name) {
                 Count { all: 0, .. } => Err("none took effect".into()),
                 Count { ok, all } => {
@@ -146,13 +164,13 @@ impl RequestCheck {
                 }
             },
             (Evidence::Mode(name), _) => {
-                let (name, modes) = (quoted(name), run.modes.iter());
+                let (name, modes) = (quoted(name), facts.cluster.modes.iter());
                 let own =
                     modes.filter(|it| it.name == name || it.name.split(' ').next() == Some(&name));
                 took_effect(own.map(|it| it.times).min().ok_or(UNRECORDED)?)
             }
             (Evidence::Option(name), Some(totals)) if totals.untested.contains(name) => {
-                Err(needed_release(name, run)
+                Err(needed_release(name, &facts.setup.versions)
                     .unwrap_or_else(|| "the stores or the client lack it".into()))
             }
             (Evidence::Option(_) | Evidence::Traffic, Some(totals)) => {
@@ -161,36 +179,35 @@ impl RequestCheck {
             }
             (Evidence::Option(name), None) => {
                 took_effect(self.options.get(name).copied().ok_or(UNRECORDED)?)
-                    .map_err(|why| needed_release(name, run).unwrap_or(why))
+                    .map_err(|why| needed_release(name, &facts.setup.versions).unwrap_or(why))
             }
             (Evidence::Traffic, None) => {
                 let ok = self.operations.successes();
                 seen(ok, format!("enabled; successful operations: {ok}"), "no operation succeeded")
             }
             (Evidence::Activity(name), _) => {
-                of(run.server_activity.as_ref().map(|it| &it.counts), name)
+                of(facts.cluster.server_activity.as_ref().map(|it| &it.counts), name)
             }
             (Evidence::Episodes(name), _) => of(episodes.map(|it| &it.events), name),
-            (Evidence::Check(name), _) => of_check(name, run),
+            (Evidence::Check(name), _) => of_check(name, facts),
             (Evidence::Answer, _) => Err(UNRECORDED.into()),
             (Evidence::Nothing(why), _) => Err(why.clone()),
         }
     }
 }
 
-impl Verdict {
-    /// Returns true if the run is vacuous because its stores are too old for a protocol option.
-    pub fn needs_newer_release(&self) -> bool {
-        let unmet = self.of_kind(Kind::Vacuous).filter_map(|it| it.detail());
-        let mut options = unmet.filter_map(|it| it.strip_prefix("--txn-options "));
-        options.any(|it| needed_release(it, self).is_some())
-    }
+/// Returns true if a finding says that a protocol option was not tested, and a store lacks it.
+pub(crate) fn needs_newer_release(finding: &Finding, versions: &[TestedVersion]) -> bool {
+    let is_its_goal = |option: &str| finding.detail() == Some(&format!("--txn-options {option}"));
+    let mut options = TransactionOption::ALL.iter().map(|option| option.name());
+    finding.kind == Kind::Vacuous
+        && options.any(|option| is_its_goal(option) && needed_release(option, versions).is_some())
 }
 
 /// Names the releases that have a protocol option, if a store of the run is older.
-fn needed_release(option: &str, run: &Verdict) -> Option<String> {
+fn needed_release(option: &str, versions: &[TestedVersion]) -> Option<String> {
     let feature = Feature::from(*TransactionOption::ALL.iter().find(|it| it.name() == option)?);
-    let stores = Support::of(run.versions.iter().map(|it| (&*it.component, &*it.version)));
+    let stores = Support::of(versions.iter().map(|it| (&*it.component, &*it.version)));
     stores
         .lacks(feature)
         .then(|| format!("it needs TiKV {}", feature.first_versions().join(" or ")))
@@ -205,19 +222,20 @@ fn took_effect(times: u64) -> Effect {
     seen(times, format!("took effect {figure}"), "it never took effect")
 }
 
-fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
-    let own: Vec<&FaultSeen> = run
+fn of_faults(ask: &Ask, facts: &Facts<'_>) -> Effect {
+    let own: Vec<&FaultSeen> = facts
+        .nemesis
         .faults
         .iter()
         .map(|it| &it.seen)
         .filter(|it| ask.is_met_by_fault(&it.name, it.fault))
         .collect();
     let first = own.first().ok_or("it was never injected")?;
-    let lacks_election = run.liveness.as_ref().is_some_and(|it| it.is_vacuous);
+    let lacks_election = facts.liveness.is_some_and(|it| it.is_vacuous);
     // Each of these faults ends with a failover or a stall, unless the end of the run cuts it short.
     let lacks_failover = first.requested().is_some_and(|it| it.awaits_service())
         && own.iter().all(|it| !it.has_replaced_leader())
-        && run.findings.iter().all(|it| !it.severity.is_failure());
+        && facts.findings.iter().all(|it| !it.severity.is_failure());
     match (own.iter().filter(|it| it.confirmed).count(), own.len()) {
         (0, all) => {
             let error = own.iter().find_map(|it| it.errors.first());
@@ -234,12 +252,12 @@ fn of_faults(ask: &Ask, run: &Verdict) -> Effect {
     }
 }
 
-fn of_check(name: &str, run: &Verdict) -> Effect {
-    let worst = run.findings.iter().filter(|it| it.check == name).min_by_key(|it| it.severity);
+fn of_check(name: &str, facts: &Facts<'_>) -> Effect {
+    let worst = facts.findings.iter().filter(|it| it.check == name).min_by_key(|it| it.severity);
     if let Some(gap) = worst.filter(|it| it.severity == Severity::Undecided) {
         return Err(gap.sentence.clone());
     }
-    let covered = run.checks.iter().filter(|it| it.check == name).flat_map(|it| &it.covered);
+    let covered = facts.coverage.iter().filter(|it| it.check == name).flat_map(|it| &it.covered);
     let (what, count) = covered.max_by_key(|it| it.1).ok_or(UNRECORDED)?;
     seen(*count, format!("{what}: {count}"), UNRECORDED)
 }

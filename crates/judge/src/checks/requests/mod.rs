@@ -13,8 +13,7 @@ mod sums;
 mod tests;
 
 pub(crate) use blame::blame;
-pub(crate) use check::{RequestCheck, unmet};
-pub(crate) use operations::result_name;
+pub(crate) use check::{RequestCheck, needs_newer_release, unmet};
 pub(crate) use sums::{add_part, of_shards};
 
 /// The name of the check.

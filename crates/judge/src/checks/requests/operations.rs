@@ -3,7 +3,10 @@
 //! The load and the final reads do not count, since they would hide a kind that always fails. The
 //! figures of a kind that was tested are those of the summary: all operations after the load.
 
-use crate::checks::check::{FRUITLESS_ATTEMPTS, never_worked};
+use crate::checks::{
+    check::{FRUITLESS_ATTEMPTS, never_worked},
+    operation_kinds::LARGE_WRITE,
+};
 use evidence::{header::Ask, quoted};
 use findings::{Finding, Topic};
 use histories::{
@@ -18,7 +21,6 @@ use std::collections::BTreeMap;
 const ATTEMPTS_MIN: u64 = 5;
 const BY_CHANCE: f64 = 1e-6;
 const LARGE_BYTES: usize = 4_096;
-const LARGE_WRITE: &str = "large write";
 const KEY_ONLY_SCAN: &str = "key-only scan";
 const REVERSE_SCAN: &str = "reverse scan";
 
@@ -124,18 +126,6 @@ impl Operations {
         let ok = self.kinds.iter().map(|it| it.1.ok).sum::<u64>();
         let failing = 1.0 - ok as f64 / (working + 1) as f64;
         count.all >= ATTEMPTS_MIN && failing.powf(count.all as f64) < BY_CHANCE
-    }
-}
-
-/// The name under which a workload's kind of request, such as `large put`, has its result.
-pub(crate) fn result_name(request: &str) -> &str {
-    match request {
-        "large put" | "large cas" => LARGE_WRITE,
-        "optimistic transaction" => "optimistic txn",
-        "pessimistic transaction" => "pessimistic txn",
-        "read-only transaction" | "latest read" => "read-only txn",
-        "stale read" => "stale read-only txn",
-        other => other,
     }
 }
 

@@ -176,7 +176,7 @@ fn what_a_build_lacks_is_untested_and_decides_only_if_it_was_required() {
         Ask::note_lack(&mut asks, Topic::Fault, "churn", "PD lacks it".into());
         let run = assess(&asks, &[]);
         assert_eq!((run.result(), status(&run, "churn")), (verdict, NotTested));
-        let reasons: Vec<_> = run.lacks.iter().map(|it| &it.detail).collect();
+        let reasons: Vec<_> = run.reports.lacks.iter().map(|it| &it.detail).collect();
         assert_eq!(reasons, ["PD lacks it"]);
     }
 }

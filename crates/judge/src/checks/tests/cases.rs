@@ -26,7 +26,7 @@ fn an_exit_explains_only_the_stalls_that_follow_it() {
     ] {
         let run = stalled.clone().with(&samples::exit(at_s, kind, "a message"));
         assert_eq!(kinds(&run), expected, "{kind} at {at_s} s");
-        let violations = run.assess().liveness.expect("checked").violations;
+        let violations = run.assess().reports.liveness.expect("checked").violations;
         assert_eq!(violations.len(), expected.len() - 1, "{kind} at {at_s} s");
     }
     let mut elsewhere = samples::exit(50, "crash", "a message");
@@ -105,7 +105,7 @@ fn the_symptom_of_a_known_bug_is_new_on_a_version_that_cannot_have_it() {
         let assessed = run.assess();
         assert_eq!(assessed.findings[0].known.as_deref(), expected);
         assert_eq!(assessed.findings[0].identity, "episode/flushed-lock-over-write");
-        let report = &assessed.interleavings.as_ref().expect("episodes").findings[0];
+        let report = &assessed.reports.interleavings.as_ref().expect("episodes").findings[0];
         assert_eq!(report.known.as_deref(), expected);
         assert_eq!(
             report.cause.as_ref().is_some_and(|it| it.starts_with("As in ")),
@@ -206,7 +206,7 @@ fn failures_have_short_names_and_each_one_reason() {
         let sample = samples::all().iter().find(|it| it.check == check).expect("a sample");
         let assessed = complete(sample).with(&sample.violation).assess();
         assert_eq!(assessed.reasons.len(), 1, "{:?}", assessed.reasons);
-        assert_eq!(assessed.scenario, []);
+        assert_eq!(assessed.reports.scenario, []);
         (assessed.severity(), Vec::from_iter(crate::failure_names(&assessed.findings)).join(", "))
     };
     for (check, severity, short) in [
@@ -335,7 +335,7 @@ fn reports_of_episodes_list_leaks_last() {
     }
     let run = samples::episodes(json!({ "episodes": 2 })).with(&traffic());
     let assessed = run.with(&samples::episode("reflushed-value")).with(&second).assess();
-    let reports = assessed.interleavings.expect("episodes").findings;
+    let reports = assessed.reports.interleavings.expect("episodes").findings;
     let names: Vec<_> = reports.iter().filter_map(|it| it.known.as_deref()).collect();
     assert_eq!(names, ["overlapped-rollback", "reflushed-value"]);
 }

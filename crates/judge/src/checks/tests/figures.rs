@@ -37,7 +37,11 @@ fn a_fault_without_service_is_tested_by_attempts_during_it_and_a_success_after_i
         let election = nemesis(25, "leader-moved", json!({ "fault": 0 }));
         let events = [traffic(), pause(10, 20), election, operations];
         let it = assess(json!({ "nemesis": ["pause-leader"] }), &events);
-        let found = (it.faults[0].seen.end_ns / SECOND, it.faults[0].ok_during, it.result());
+        let found = (
+            it.nemesis.faults[0].seen.end_ns / SECOND,
+            it.nemesis.faults[0].ok_during,
+            it.result(),
+        );
         assert_eq!(found, (20, ok_during, expected), "{:?}", events[3]);
     }
 }
@@ -94,7 +98,7 @@ fn the_load_and_the_final_reads_alone_are_no_test() {
         let events = [load, work(10, 20), during, get(30, "a", Some("v"))];
         let it = assess(json!({ "concurrency": 1 }), &events);
         assert_eq!(it.result(), expected);
-        assert_eq!(it.served_percent, Some(if outcome == "ok" { 100 } else { 20 }));
+        assert_eq!(it.workload.served_percent, Some(if outcome == "ok" { 100 } else { 20 }));
     }
 }
 

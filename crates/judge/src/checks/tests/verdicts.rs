@@ -67,14 +67,17 @@ fn a_mode_that_never_took_effect_makes_a_run_vacuous() {
         );
         let judgement = judge_lines("", &[GET[0], GET[1], &record]);
         assert_eq!((judgement.result(), judgement.has_gap()), (verdict, times == 0));
-        assert_eq!(judgement.modes, [ModeEffect { name: "--lie x".into(), times, tries: Some(9) }]);
+        assert_eq!(
+            judgement.cluster.modes,
+            [ModeEffect { name: "--lie x".into(), times, tries: Some(9) }]
+        );
     }
 }
 
 #[test]
 fn versions_come_from_the_header() {
     let header = r#","versions":[{"component":"tikv","version":"9.0","commit":"8e964719abc"},7,{"component":"pd","version":"8.5","commit":"None"}]"#;
-    let versions = judge_lines(header, &PUT).versions.clone();
+    let versions = judge_lines(header, &PUT).setup.versions.clone();
     let shown: Vec<String> = versions.iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["TiKV 9.0 (8e964719)", "PD 8.5"]);
 }

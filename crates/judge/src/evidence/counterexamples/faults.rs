@@ -23,11 +23,11 @@ impl Nearby {
         let invoked = found.events.iter().filter(is_invoke).map(|it| it.time_ns).max();
         let from_ns = invoked.unwrap_or(0).saturating_sub(BEFORE_NS);
         let to_ns = times().max().unwrap_or(0);
-        let near = assessment.faults.iter().map(|it| &it.seen).filter(|it| {
+        let near = assessment.nemesis.faults.iter().map(|it| &it.seen).filter(|it| {
             it.begin_ns <= to_ns && from_ns <= it.end_ns
                 || times().any(|at_ns| (it.begin_ns..=it.end_ns).contains(&at_ns))
         });
-        let others = || assessment.nemesis.iter().map(|it| it.at_ns);
+        let others = || assessment.nemesis.foreign.iter().map(|it| it.at_ns);
         let foreign = others().next().map(|_| {
             others().rfind(|at_ns| *at_ns <= from_ns).unwrap_or(from_ns)
                 ..=others().find(|at_ns| *at_ns > to_ns).unwrap_or(to_ns)

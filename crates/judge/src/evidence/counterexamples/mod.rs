@@ -43,7 +43,7 @@ pub fn drawn(judged: &Verdict) -> Vec<String> {
         lines.push(String::new());
         lines.push(format!("key {}:", key.key));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
-        lines.extend(places(found, &judged.places).map(|places| format!("  {places}")));
+        lines.extend(places(found, &judged.import.places).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
         // The last operation of a finding is the one that shows it.
@@ -67,7 +67,7 @@ pub fn drawn(judged: &Verdict) -> Vec<String> {
         lines.push(String::new());
         lines.push(format!("{}:", title_in(&judged.checked, *kind)));
         lines.extend(found.drawing.iter().map(|line| format!("  {line}")));
-        lines.extend(places(found, &judged.places).map(|places| format!("  {places}")));
+        lines.extend(places(found, &judged.import.places).map(|places| format!("  {places}")));
         lines.extend(size_note(found).map(|note| format!("  {note}")));
         lines.push(format!("  {}", found.sentence));
         let involved = judged.evidence_for(anomaly).map_or(&[][..], |it| &it.transactions);
@@ -123,7 +123,8 @@ pub fn write_with_faults(
         std::fs::create_dir_all(directory).map_err(|error| cannot(directory, error))?;
         let path = directory.join(name);
         OutputKind::Counterexample.check_path(&path, inputs)?;
-        write_one(of, &found, &assessment.places, &path).map_err(|error| cannot(&path, error))?;
+        write_one(of, &found, &assessment.import.places, &path)
+            .map_err(|error| cannot(&path, error))?;
     }
     Ok(found.len())
 }

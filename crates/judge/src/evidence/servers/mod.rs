@@ -25,7 +25,7 @@ const ANSWERS_MAX: usize = 10_000;
 /// Reads what the run's files say about the servers' part in the findings.
 pub(crate) fn of_timeline(run: &RunDirectory, judged: &Verdict, timeline: &Timeline) -> Servers {
     let findings = &judged.checked.findings;
-    let transactions = || judged.transaction_evidence.iter().flat_map(|it| &it.transactions);
+    let transactions = || judged.evidence.transactions.iter().flat_map(|it| &it.transactions);
     let invoked = findings.iter().map(|it| it.invoke_ns);
     let Some(first_ns) = invoked.chain(transactions().map(|it| it.invoke_ns)).min() else {
         return Servers::default();
@@ -36,14 +36,14 @@ pub(crate) fn of_timeline(run: &RunDirectory, judged: &Verdict, timeline: &Timel
     let finished = transactions().map(|it| it.finish_ns.unwrap_or(it.invoke_ns));
     let last_ns = answers.iter().map(|(_, ns)| *ns).chain(finished).max().unwrap_or(first_ns);
     let answered = answered(timeline, &answers);
-    let faults = judged.faults.iter().map(|fault| &fault.seen);
+    let faults = judged.nemesis.faults.iter().map(|fault| &fault.seen);
     let regions: BTreeSet<u64> = faults
         .filter(|fault| fault.begin_ns <= last_ns)
         .filter_map(|fault| fault.region)
         .chain(answered.iter().map(|it| it.region))
         .chain(transactions().flat_map(|it| &it.served_by).map(|it| it.region))
         .collect();
-    if regions.is_empty() || judged.faults.iter().any(|it| it.seen.bends_clocks()) {
+    if regions.is_empty() || judged.nemesis.faults.iter().any(|it| it.seen.bends_clocks()) {
         return Servers { answered, ..Servers::default() };
     }
     let won = timeline.events().iter().filter(|it| it.kind == Kind::Elected && it.at_ns <= last_ns);

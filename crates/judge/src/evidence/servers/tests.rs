@@ -47,7 +47,7 @@ fn a_finding_gets_the_store_that_answered_and_the_elections_before_it() {
     log("store-4.log", &[&LED.replace("16:56:04.610", "16:56:03.500").replace("term 6", "term 5")]);
 
     let judgement = crate::check_recorded(&run, &crate::Judging::default()).expect("judged");
-    let servers = &judgement.servers;
+    let servers = &judgement.evidence.servers;
     let answered = Answered { client: 1, finish_ns: 5_000_000_009, store: 4, region: 48 };
     assert_eq!(servers.answered, [answered]);
     let old = Elected { region: 48, store: 4, term: 5, at_ns: 500_000_000 };

@@ -13,7 +13,7 @@ const FILE: &str = "raftstore/src/store/fsm/peer.rs:";
 
 /// Returns true if the bug can have caused every crash with this signature.
 pub(crate) fn explains(measured: &Verdict, wanted: &str) -> bool {
-    let removals = measured.faults.iter().map(|it| &it.seen);
+    let removals = measured.nemesis.faults.iter().map(|it| &it.seen);
     let removals = removals.filter(|it| it.requested().is_some_and(|it| removes_replicas(&it)));
     let Some(since_ns) = removals.map(|it| it.begin_ns).min() else { return false };
     let fits = |(at_ns, it): (u64, &ExitDiagnosis)| {
@@ -21,7 +21,7 @@ pub(crate) fn explains(measured: &Verdict, wanted: &str) -> bool {
             && it.message.as_ref().is_some_and(|it| it.starts_with(MESSAGE))
             && it.location.as_ref().is_some_and(|it| it.contains(FILE))
     };
-    let exits = measured.ended_by_themselves.iter();
+    let exits = measured.cluster.exits.iter();
     let crashes = exits.filter_map(|it| Some((it.at_ns, it.finding()?)));
     let mut same = crashes.filter(|it| signature_of("tikv", it.1) == wanted).peekable();
     same.peek().is_some() && same.all(fits)

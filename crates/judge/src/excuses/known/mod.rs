@@ -34,7 +34,7 @@ impl Verdict {
             return self;
         }
         known::withdraw(&mut self.findings, fixed, why);
-        for report in self.interleavings.iter_mut().flat_map(|it| &mut it.findings) {
+        for report in self.reports.interleavings.iter_mut().flat_map(|it| &mut it.findings) {
             report.known.take_if(|bug| fixed.contains(bug));
         }
         self.concluded()
@@ -49,13 +49,15 @@ impl Verdict {
             }
             _ => it.name.clone(),
         };
-        let servers = self.versions.iter();
+        let servers = self.setup.versions.iter();
         let servers = servers.map(|own| Build::new(&own.component, &own.version, &own.commit));
-        let library = self.interleavings.iter().filter_map(|search| search.totals.library.as_ref());
+        let library =
+            self.reports.interleavings.iter().filter_map(|search| search.totals.library.as_ref());
         let library = library.map(|(name, version)| Build::new(name, version, ""));
         Circumstances {
             builds: servers.chain(library).collect(),
             faults: self
+                .nemesis
                 .faults
                 .iter()
                 .map(|fault| (name(&fault.seen), fault.seen.begin_ns))
@@ -75,7 +77,7 @@ pub(crate) fn circumstances(header: &Header, measured: &Verdict) -> Circumstance
 
 /// Returns the needs of known bugs that a run met, apart from its faults and settings.
 fn needs_met(header: &Header, measured: &Verdict) -> Vec<Need<'static>> {
-    let totals = measured.interleavings.as_ref().map(|search| &search.totals);
+    let totals = measured.reports.interleavings.as_ref().map(|search| &search.totals);
     let has_subscribed = totals.is_some_and(|totals| totals.events.contains_key("subscriptions"));
     // These move leaders without a fault of their own. A round inherits the faults of earlier ones.
     let moves_leaders = totals.is_some()
@@ -100,14 +102,18 @@ pub(crate) fn needs_operations(header: &Header) -> bool {
 /// A history cannot show which gets were merged, so only a run that was made for it counts.
 fn merges_gets(header: &Header, measured: &Verdict) -> bool {
     may_merge_gets(header, measured)
-        && measured.modes.iter().any(|it| it.name == "--transport batch")
+        && measured.cluster.modes.iter().any(|it| it.name == "--transport batch")
 }
 
 /// The part of that which is known before the run has ended.
 pub(crate) fn may_merge_gets(header: &Header, measured: &Verdict) -> bool {
     has_merging_load(header)
-        && !measured.versions.is_empty()
-        && measured.faults.iter().all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
+        && !measured.setup.versions.is_empty()
+        && measured
+            .nemesis
+            .faults
+            .iter()
+            .all(|it| it.seen.requested().is_some_and(|it| it.is_stall()))
 }
 
 fn has_merging_load(header: &Header) -> bool {

@@ -184,7 +184,8 @@ fn slower_is_stuck_unless_the_machine_stays_slow_and_no_leader_is_unknown() {
     let config = config(ScenarioName::OneStore, true);
     let slower = judged(&config, one_store(10, 20));
     assert_eq!(worst(&slower), Weight::Stuck, "{}", said(&slower));
-    let found: Vec<_> = slower.iter().filter_map(crate::checks::guarantees::of_result).collect();
+    let found: Vec<_> =
+        slower.iter().filter_map(crate::checks::guarantees::scenario::finding).collect();
     assert_eq!(findings::verdict(&found), findings::RunVerdict::Stuck);
     for (every_ms, weight) in [(10, Weight::Stuck), (18, Weight::Unknown)] {
         let mut events = one_store(10, 20);

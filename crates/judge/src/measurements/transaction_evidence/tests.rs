@@ -74,7 +74,7 @@ fn a_lost_update_has_its_cycle_timestamps_stores_and_records() {
     let older = [("Rollback", 17, 17), ("Rollback", 16, 16), ("Lock", 14, 15), ("Put", 10, 11)];
     let judgement = judged(&transactions, &[newer, older].concat());
     assert_eq!(cycle(&judgement), [(2, Rw, 3), (3, Ww, 2)]);
-    let evidence = &judgement.transaction_evidence[0];
+    let evidence = &judgement.evidence.transactions[0];
     let second = &evidence.transactions[1];
     let timestamps = [second.start_ts, second.for_update_ts, second.commit_ts];
     assert_eq!(timestamps, [20, 22, 31].map(|ts| Some(Ts(EPOCH + ts))));
@@ -97,7 +97,7 @@ fn a_write_that_was_rolled_back_after_its_commit_is_missing() {
     ];
     let judgement = judged(&transactions, &[("Rollback", 10, 10)]);
     assert_eq!(cycle(&judgement), [(2, Rw, 1), (1, RealTime, 2)]);
-    let excerpt = &judgement.transaction_evidence[0].mvcc[0];
+    let excerpt = &judgement.evidence.transactions[0].mvcc[0];
     assert_eq!((&excerpt.missing[..], excerpt.rows[0].written_by), (&[1][..], Some(1)));
 }
 

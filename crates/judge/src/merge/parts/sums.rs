@@ -1,116 +1,132 @@
-//! Adds the findings and reports of one part to those of a long run.
+//! Adds the verdict of one part to that of a long run. Each report merges itself.
 
-use super::{FAULTS_MAX, REASONS_MAX};
 use crate::{
-    Verdict,
-    measurements::region_service::{DETOUR_NS, Gap, RegionService},
-    verdict::service::worst_gap,
+    Verdict, Warning,
+    checks::requests,
+    coverage::add_counts,
+    report::{CASES_MAX, Report, RunPart},
+    verdict::KeysJudged,
 };
-use evidence::records::observers::ObserverReport;
-use findings::Finding;
-use liveness::Liveness;
-use std::collections::BTreeMap;
+use checker::HistoryVerdict;
+use findings::{Coverage, Finding};
 
-/// Where a part stands in the whole run.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Shift {
-    pub part: u64,
-    /// The time and the number of faults before it.
-    pub ns: u64,
-    pub faults: u64,
+impl Report for Verdict {
+    fn merge(&mut self, next: &Self, part: &RunPart) {
+        let Self {
+            setup,
+            workload,
+            nemesis,
+            cluster,
+            reports,
+            findings,
+            excused,
+            checks,
+            requests,
+            keys_judged,
+            auxiliary_keys,
+            checked,
+            // These are set once all parts are merged. The checks' own warnings are added below.
+            version: _,
+            validity: _,
+            reasons: _,
+            warnings: _,
+            vacuous: _,
+            parts: _,
+            // These refer to the events of a failed part, whose files are kept.
+            explanations: _,
+            evidence: _,
+            // A part is neither imported nor checked in shards.
+            import: _,
+            shard: _,
+        } = next;
+        self.setup.merge(setup, part);
+        self.workload.merge(workload, part);
+        self.nemesis.merge(nemesis, part);
+        self.cluster.merge(cluster, part);
+        self.reports.merge(reports, part);
+
+        add_findings(&mut self.findings, findings, part);
+        add_findings(&mut self.excused, excused, part);
+        for warning in next.returned_warnings() {
+            add_warning(&mut self.warnings, warning, part);
+        }
+        for coverage in checks {
+            add_coverage(&mut self.checks, coverage);
+        }
+        requests::add_part(&mut self.requests, requests, part.number);
+
+        self.keys_judged.merge(keys_judged, part);
+        if let Some(keys) = auxiliary_keys {
+            self.auxiliary_keys = Some(keys.and(self.auxiliary_keys.unwrap_or_default()));
+        }
+        self.checked.merge(checked, part);
+    }
 }
 
-pub(super) fn add(whole: &mut Verdict, part: &Verdict, shift: Shift) {
-    whole.excessive_drift = whole.excessive_drift.max(part.excessive_drift);
-    whole.requested_faults.clone_from(&part.requested_faults);
-    whole.audit.clone_from(&part.audit);
-    whole.lock_waits.clone_from(&part.lock_waits);
-    crate::checks::requests::add_part(&mut whole.requests, &part.requests, shift.part);
-    if let Some(keys) = part.auxiliary_keys {
-        whole.auxiliary_keys = Some(keys.and(whole.auxiliary_keys.unwrap_or_default()));
+impl Report for KeysJudged {
+    fn merge(&mut self, next: &Self, _: &RunPart) {
+        let Self { total, invalid, unknown, searched } = next;
+        self.total += total;
+        self.invalid += invalid;
+        self.unknown += unknown;
+        self.searched += searched;
     }
-    for (kind, counts) in &part.load {
-        let sum = whole.load.entry(kind.clone()).or_default();
-        *sum = [*sum, *counts].into_iter().sum();
-    }
-    add_findings(&mut whole.findings, &part.findings, shift);
-    add_findings(&mut whole.excused, &part.excused, shift);
-    for check in &part.checks {
-        match whole.checks.iter_mut().find(|it| it.check == check.check) {
-            Some(sum) => add_counts(&mut sum.covered, &check.covered),
-            None => whole.checks.push(check.clone()),
-        }
-    }
-    add_report(&mut whole.raft_faults, part.raft_faults.as_ref());
-    add_report(&mut whole.read_paths, part.read_paths.as_ref());
-    add_report(&mut whole.change_feed, part.change_feed.as_ref());
-    if let Some(liveness) = &part.liveness {
-        add_liveness(&mut whole.liveness, liveness, shift);
+}
+
+/// Only the totals are added. The results of single keys stay with the part: there may be millions.
+impl Report for HistoryVerdict {
+    fn merge(&mut self, next: &Self, _: &RunPart) {
+        let Self {
+            validity,
+            operations,
+            explored,
+            reasons: _,
+            keys: _,
+            findings: _,
+            key_counts: _,
+            contradictions: _,
+            transactions: _,
+        } = next;
+        self.validity = self.validity.merge(*validity);
+        self.operations.ok += operations.ok;
+        self.operations.fail += operations.fail;
+        self.operations.info += operations.info;
+        self.explored += explored;
     }
 }
 
 /// Repetitions are limited, so that they cannot crowd out another finding.
-fn add_findings(whole: &mut Vec<Finding>, part: &[Finding], shift: Shift) {
-    let grounds = |it: &Finding| it.excuses.iter().map(|it| it.ground).collect::<Vec<_>>();
-    for finding in part {
-        let is_first = whole.iter().all(|it| {
-            (&it.identity, it.severity, &it.known, grounds(it))
-                != (&finding.identity, finding.severity, &finding.known, grounds(finding))
-        });
-        if is_first || whole.len() < REASONS_MAX {
-            let mut finding = finding.clone().at(finding.at_ns.map(|it| it + shift.ns));
-            finding.part = Some(shift.part);
-            whole.push(finding);
+fn add_findings(whole: &mut Vec<Finding>, findings: &[Finding], part: &RunPart) {
+    for finding in findings {
+        if whole.len() < CASES_MAX || !whole.iter().any(|earlier| repeats(finding, earlier)) {
+            let at_ns = finding.at_ns.map(|at_ns| at_ns + part.begin_ns);
+            whole.push(Finding { at_ns, part: Some(part.number), ..finding.clone() });
         }
     }
 }
 
-fn add_counts(sum: &mut BTreeMap<String, u64>, counts: &BTreeMap<String, u64>) {
-    for (name, count) in counts {
-        let sum = sum.entry(name.clone()).or_default();
-        *sum = sum.saturating_add(*count);
+fn repeats(finding: &Finding, earlier: &Finding) -> bool {
+    let grounds = finding.excuses.iter().map(|excuse| excuse.ground);
+    finding.identity == earlier.identity
+        && finding.severity == earlier.severity
+        && finding.known == earlier.known
+        && grounds.eq(earlier.excuses.iter().map(|excuse| excuse.ground))
+}
+
+fn add_warning(whole: &mut Vec<Warning>, warning: &Warning, part: &RunPart) {
+    let mut labelled = warning.clone();
+    for case in labelled.further.iter_mut().chain([&mut labelled.sentence]) {
+        *case = part.label(case);
+    }
+    labelled.add_to(whole);
+    for merged in whole {
+        merged.further.truncate(CASES_MAX);
     }
 }
 
-fn add_report(whole: &mut Option<ObserverReport>, part: Option<&ObserverReport>) {
-    let Some(part) = part else { return };
-    let whole = whole.get_or_insert_default();
-    add_counts(&mut whole.counts, &part.counts);
-    whole.findings.extend_from_slice(&part.findings);
-    whole.vacuous = whole.vacuous.take().or_else(|| part.vacuous.clone());
-}
-
-/// The checks after healing are those of the last part.
-fn add_liveness(whole: &mut Option<Liveness>, part: &Liveness, shift: Shift) {
-    let mut sum = part.clone();
-    for times in &mut sum.faults {
-        (times.fault, times.begin_ns) = (times.fault + shift.faults, times.begin_ns + shift.ns);
+fn add_coverage(whole: &mut Vec<Coverage>, coverage: &Coverage) {
+    match whole.iter_mut().find(|sum| sum.check == coverage.check) {
+        Some(sum) => add_counts(&mut sum.covered, &coverage.covered),
+        None => whole.push(coverage.clone()),
     }
-    sum.service.iter_mut().for_each(|it| it.fault += shift.faults);
-    sum.violations.iter_mut().for_each(|it| it.begin_ns += shift.ns);
-    if let Some(earlier) = whole.take() {
-        sum.faults.splice(..0, earlier.faults);
-        sum.faults.truncate(FAULTS_MAX);
-        sum.service.splice(..0, earlier.service);
-        sum.service.truncate(FAULTS_MAX);
-        sum.violations.extend(earlier.violations);
-        sum.violations.sort_by_key(|it| (it.doubt.is_some(), it.begin_ns));
-        sum.violations.truncate(REASONS_MAX);
-    }
-    *whole = Some(sum);
-}
-
-/// Adds a part of a long run, of which `kept` faults are numbered from `first`.
-pub(super) fn add_service(
-    whole: &mut Option<RegionService>,
-    part: &Verdict,
-    first: u64,
-    kept: usize,
-) {
-    let Some(own) = &part.region_service else { return };
-    let whole = whole.get_or_insert_default();
-    whole.unserved_ms = whole.unserved_ms.saturating_add(own.unserved_ms);
-    let faults = part.faults.iter().take(kept).zip(first..);
-    let gaps = faults.map(|(it, fault)| Gap { fault, ..worst_gap(part, it) });
-    whole.gaps.extend(gaps.filter(|it| it.length_ns > DETOUR_NS));
 }

@@ -4,20 +4,18 @@
 
 pub use crate::checks::early_stop::stop_record;
 
-use super::finders::Finders;
+use super::{conclusion::conclude, measuring::Measuring};
 use crate::{
     OPERATIONS,
-    checks::{
-        self,
-        check::{self, Check},
-    },
+    checks::{self, Listed},
     coverage::CoverageFinder,
     excuses::{Operations, known},
+    reading::EventReader,
 };
 use checker::{Budget, HistoryVerdict, Options};
 use evidence::Header;
 use findings::{Finding, Kind};
-use histories::{Event, EventRef, Process, What};
+use histories::{Event, Process, What};
 use std::{collections::BTreeMap, path::Path};
 
 /// Timestamps, exits and the change feed are recorded with some delay, and can explain a finding.
@@ -30,8 +28,8 @@ const CONFIGURATIONS: u64 = 100_000;
 /// The checks of a growing history.
 pub struct Prefix {
     header: Header,
-    finders: Finders,
-    checks: Vec<Box<dyn Check>>,
+    measuring: Measuring,
+    checks: Vec<Listed>,
     includes_known: bool,
     /// The clients' events and restores, if a known bug of this run is recognised by them.
     events: Option<Vec<Event>>,
@@ -44,28 +42,24 @@ impl Prefix {
     pub fn new(header: Header, history: &Path, includes_known: bool) -> Self {
         let mut checks = checks::all(&header, history);
         checks.retain_mut(|it| it.so_far().is_some());
-        let finders = Finders::of(&header, CoverageFinder::default(), false);
+        let measuring = Measuring::of(&header, CoverageFinder::default());
         let events = (!includes_known && known::needs_operations(&header)).then(Vec::new);
-        Self { header, finders, checks, includes_known, events, suspects: BTreeMap::new() }
+        Self { header, measuring, checks, includes_known, events, suspects: BTreeMap::new() }
     }
 
     /// Takes the next event. A check that finds it malformed is left to the verdict.
     pub fn record(&mut self, event: &Event) {
-        self.pass_on(event.borrowed());
-        for check in &mut self.checks {
-            check.observe_attempts(event.borrowed(), &event.attempts);
+        if event.process == Process::Nemesis {
+            // No failure of a prefix rests on the measurements of operations.
+            let _left_to_the_verdict = self.measuring.observe(event.borrowed(), &[]);
         }
+        self.checks.retain_mut(|check| check.observe(event.borrowed(), &event.attempts).is_ok());
         self.events.take_if(|it| it.len() >= EVENTS_MAX);
         if let Some(events) = &mut self.events
             && (event.process != Process::Nemesis || known::restores::is_restore(event))
         {
             events.push(event.clone());
         }
-    }
-
-    fn pass_on(&mut self, event: EventRef<'_>) {
-        self.finders.observe_prefix(event);
-        self.checks.retain_mut(|it| it.observe(event).is_ok());
     }
 
     /// Returns the worst failure so far, given the checker's verdict on the operations. `previews`
@@ -80,14 +74,14 @@ impl Prefix {
         for what in previews {
             let (process, attempts) = (Process::Nemesis, Vec::new());
             let event = Event { index: 0, time_ns: now_ns, process, what, error: None, attempts };
-            checks.retain_mut(|it| it.observe(event.borrowed()).is_ok());
+            checks.retain_mut(|it| it.observe(event.borrowed(), &[]).is_ok());
         }
-        let (mut measured, traffic) = self.finders.so_far().finish(&self.header);
+        let (mut measured, traffic) = self.measuring.so_far().finish(&self.header);
         measured.set_checked(checked);
         let budget = Budget { configurations: CONFIGURATIONS, ..Budget::default() };
         let (events, options) = (|| self.events.clone(), Options { budget, ..Options::default() });
         let operations = Operations { events: &events, options: &options, is_growing: true };
-        let so_far = check::conclude(checks, &self.header, &traffic, measured, &operations);
+        let so_far = conclude(checks, &self.header, &traffic, measured, &operations);
         let counts =
             |it: &&Finding| it.severity.is_failure() && (self.includes_known || it.known.is_none());
         let before = std::mem::take(&mut self.suspects);

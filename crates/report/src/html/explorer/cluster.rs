@@ -30,7 +30,7 @@ pub fn describe(
     if judged.checked.transactions.as_ref().is_some_and(|it| !it.anomalies.is_empty()) {
         limits.gaps.push("only the transactions in the checker's examples are marked".into());
     }
-    let faults = limits.nearest("faults", judged.faults.iter(), |it| it.seen.begin_ns);
+    let faults = limits.nearest("faults", judged.nemesis.faults.iter(), |it| it.seen.begin_ns);
     let faults = faults.iter().map(|it| &it.seen).map(|it| {
         // The steps of a fault may take down different stores, so the page lists those that are down.
         let mut steps = it.steps.iter().filter(|it| it.f.kind() == StepKind::Hurts);

@@ -4,6 +4,7 @@ use super::{
     packing::Dictionary,
     tables::{AccessRow, OperationRow, Tables, WRONG},
 };
+use crate::terminal::stored_text;
 use episodes::FindingReport;
 use explain::timeline::Outcome;
 use serde_json::json;
@@ -12,14 +13,14 @@ pub fn pack(finding: &FindingReport) -> String {
     let (mut tables, mut clients) = (Tables::default(), Dictionary::default());
     for (operation, row) in finding.sequence.iter().enumerate() {
         let number = operation as u64 + 1;
-        let has_timed_out = crate::terminal::stored_text::has_timed_out(row);
+        let has_timed_out = stored_text::has_timed_out(row);
         let outcome = if has_timed_out { Outcome::Info } else { Outcome::Ok };
         let is_remark = row.request.is_empty();
         let remark = (!is_remark && !row.remark.is_empty()).then(|| row.remark.as_str().into());
         tables.add_operation(OperationRow {
             event: number,
             client: clients.number(if row.client.is_empty() { "cluster" } else { &row.client }),
-            kind: ("step", outcome, remark, is_remark || is_read(&row.request)),
+            kind: ("step", outcome, remark, is_remark || stored_text::is_read(&row.request)),
             invoke_ns: number,
             finish_ns: Some(number + 1),
         });
@@ -34,10 +35,4 @@ pub fn pack(finding: &FindingReport) -> String {
     let anomaly = json!({ "title": finding.symptom, "sentence": finding.sentence, "edges": [],
         "operations": marked.collect::<Vec<u64>>() });
     tables.pack(json!({ "end": finding.sequence.len() + 1, "anomalies": [anomaly] }))
-}
-
-/// A verdict stores only the text of a request, which is enough to choose a colour.
-fn is_read(request: &str) -> bool {
-    let method = request.split(' ').next().unwrap_or_default().to_lowercase();
-    method.contains("get") || method.contains("scan")
 }

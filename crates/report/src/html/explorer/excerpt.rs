@@ -47,7 +47,7 @@ impl Excerpt {
             .filter_map(|it| it.until_ns.and(it.since_ns).or(it.at_ns))
             .take(WINDOWS_MAX)
             .collect();
-        let pace_ns = judged.ended_ns.unwrap_or(0) / operations.max(1);
+        let pace_ns = judged.workload.ended_ns.unwrap_or(0) / operations.max(1);
         let width_ns = pace_ns.saturating_mul(limit / WINDOWS_DIVISOR);
         let half_ns = width_ns / 2 / times.len().max(1) as u64;
         let around = times.iter().map(|ns| ns.saturating_sub(half_ns)..=ns.saturating_add(half_ns));

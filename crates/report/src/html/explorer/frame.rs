@@ -98,7 +98,7 @@ fn panes() -> Html {
 }
 
 fn filters(judged: &Verdict) -> Html {
-    let episodes = judged.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
+    let episodes = judged.reports.interleavings.as_ref().map_or(&[][..], |it| &it.findings);
     html! { div.filters {
         @if !episodes.is_empty() {
             label { "History" select id="episode" {

@@ -49,7 +49,7 @@ impl Explored {
         let tables = accesses::tabulate(&mut read, judged);
         let kept = read.timeline.operations().len() as u64;
         let left_out = read.excerpt.left_out(kept, read.operations, read.is_cut);
-        let episodes = judged.interleavings.iter().flat_map(|it| &it.findings);
+        let episodes = judged.reports.interleavings.iter().flat_map(|it| &it.findings);
         let packs = [tables.pack(about)].into_iter().chain(episodes.map(episodes::pack)).collect();
         Self { packs, left_out }
     }

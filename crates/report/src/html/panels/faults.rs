@@ -2,19 +2,20 @@
 
 use super::units::{DRAWN_MAX, LANES_MAX, seconds};
 use crate::terminal::{faults::shown_name, figures::length, frame::JOINT};
-use judge::{Verdict, verdict::service::worst_gap};
+use judge::Verdict;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the panel of faults, with a lane for each kind.
 pub fn faults(judged: &Verdict) -> Option<Value> {
     let names: BTreeSet<&str> =
-        judged.faults.iter().map(|fault| fault.seen.name.as_str()).collect();
+        judged.nemesis.faults.iter().map(|fault| fault.seen.name.as_str()).collect();
     let mut lanes: BTreeMap<&str, usize> = names.into_iter().zip(0..).collect();
     // The nemesis has fewer kinds than this. A history with more is not readable as a picture
     // anyway.
     lanes.retain(|_, lane| *lane < LANES_MAX);
     let segments: Vec<Value> = judged
+        .nemesis
         .faults
         .iter()
         .filter_map(|fault| Some((fault, lanes.get(fault.seen.name.as_str())?)))
@@ -26,7 +27,7 @@ pub fn faults(judged: &Verdict) -> Option<Value> {
         })
         .collect();
     (!segments.is_empty()).then(|| {
-        let all = judged.faults.len();
+        let all = judged.nemesis.faults.len();
         let more = if segments.len() < all { format!(" ({} of {all})", segments.len()) } else { String::new() };
         let title = format!("Faults, with the longest gap in service{more}");
         let names: Vec<String> = lanes.keys().map(|name| shown_name(judged, name)).collect();
@@ -37,7 +38,7 @@ pub fn faults(judged: &Verdict) -> Option<Value> {
 /// Returns the faults as bands over all panels.
 pub fn bands(judged: &Verdict) -> Vec<Value> {
     judged
-        .faults
+        .nemesis.faults
         .iter()
         .take(DRAWN_MAX)
         .map(|fault| {
@@ -52,7 +53,7 @@ fn label(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJudge
     format!(
         "{}{of}, gap {:.0} ms",
         fault.seen.shown_name(),
-        worst_gap(judged, fault).length_ns as f64 / 1e6
+        judged.nemesis.worst_gap(fault).length_ns as f64 / 1e6
     )
 }
 
@@ -64,7 +65,7 @@ fn gap_first(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJ
 }
 
 fn gap(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJudged) -> String {
-    length(worst_gap(judged, fault).length_ns).replace(JOINT, " ")
+    length(judged.nemesis.worst_gap(fault).length_ns).replace(JOINT, " ")
 }
 
 #[cfg(test)]
@@ -77,7 +78,7 @@ mod tests {
         seen.name = "kill@store-4".into();
         seen.stores = [6].into();
         let mut judged = judge::Verdict::of_nothing("");
-        judged.faults = vec![judge::measurements::fault_effect::FaultJudged {
+        judged.nemesis.faults = vec![judge::measurements::fault_effect::FaultJudged {
             seen,
             ok_during: 0,
             longest_gap_ns: 0,
@@ -89,7 +90,7 @@ mod tests {
     #[test]
     fn as_many_names_of_faults_as_faults_are_drawn_in_bounded_lanes() {
         let mut judgement = judge::Verdict::of_nothing("");
-        judgement.faults = (0..200_000_u64)
+        judgement.nemesis.faults = (0..200_000_u64)
             .map(|fault| {
                 let mut seen = judge::measurements::faults_seen::FaultSeen::default();
                 (seen.fault, seen.name) = (fault, format!("fault-{fault}"));

@@ -77,9 +77,9 @@ fn endings_are_as_they_were_read() {
 #[test]
 fn unconfirmed_faults_are_not_counted() {
     let mut judgement = judgement("valid");
-    judgement.faults = vec![judgement.faults[0].clone(); 3];
-    judgement.faults[1].seen.confirmed = false;
-    let name = &judgement.faults[0].seen.name;
+    judgement.nemesis.faults = vec![judgement.nemesis.faults[0].clone(); 3];
+    judgement.nemesis.faults[1].seen.confirmed = false;
+    let name = &judgement.nemesis.faults[0].seen.name;
 
     for lines in [
         crate::terminal::faults::table(&judgement, 100),
@@ -88,7 +88,7 @@ fn unconfirmed_faults_are_not_counted() {
         let line = lines[0].replace(crate::terminal::frame::JOINT, " ");
         assert!(line.starts_with(&format!("{name} ×2")), "{lines:?}");
     }
-    judgement.planned.clear();
+    judgement.setup.planned.clear();
     let untested = crate::terminal::faults::untested(&judgement).expect("a fault");
     assert_eq!(
         untested.replace(crate::terminal::frame::JOINT, " "),
@@ -158,14 +158,14 @@ fn a_passing_run_with_sixty_faults_of_eight_kinds_takes_thirteen_lines() {
     let mut judgement = judgement("many-kinds");
     let kinds = "replicas pause-one pause-two pause-two-any pause-leader pause-overlap \
                  move-replica transfer-leader";
-    let faults = judgement.faults.iter().cloned().cycle().zip(kinds.split(' ').cycle());
+    let faults = judgement.nemesis.faults.iter().cloned().cycle().zip(kinds.split(' ').cycle());
     let named = faults.take(60).map(|(mut fault, kind)| {
         fault.seen.name = kind.into();
         fault
     });
-    judgement.faults = named.collect();
-    judgement.faults[0].seen.confirmed = false;
-    judgement.planned = [("pause-one".into(), 12)].into();
+    judgement.nemesis.faults = named.collect();
+    judgement.nemesis.faults[0].seen.confirmed = false;
+    judgement.setup.planned = [("pause-one".into(), 12)].into();
     let around = RunContext {
         report: Some("runs/ycsb-a-pause-two/20261130T194924.938Z/report.html".into()),
         repeat: Some("jepsen-tikv test --nemesis pause-two --time 300 --seed 216569346".into()),

@@ -40,7 +40,7 @@ pub fn valid(judged: &Verdict, transactions: &TransactionsVerdict) -> String {
 
 /// Returns the row on the promise of the workload, if it has one and keeps it.
 pub fn promise(judged: &Verdict) -> Option<EndingRow> {
-    let promise = judged.transactions.as_ref()?.promise.as_ref()?;
+    let promise = judged.reports.transactions.as_ref()?.promise.as_ref()?;
     let label = match &*promise.workload {
         "bank" => "bank",
         "counter" => "counter",

@@ -9,7 +9,7 @@ use findings::Kind;
 use liveness::Check;
 
 pub(crate) fn trace(verdict: &mut Verdict) {
-    let Some(audit) = &verdict.audit else { return };
+    let Some(audit) = &verdict.reports.audit else { return };
     let stalls = verdict.findings.iter_mut().filter(|it| it.kind == Kind::Stall);
     for it in stalls.filter(|it| it.name == Check::Busy.name()) {
         if Named::of(&it.sentence).stores.first().is_some_and(|it| audit.stale_stores.contains(it))

@@ -1,0 +1,64 @@
+//! Checks that PD's timestamps are unique, and never go backwards.
+
+use crate::{
+    checks::{
+        check::{Check, Outcome, SoFar, announced},
+        facts::Facts,
+    },
+    measurements::timestamps::{TimestampFinder, TimestampsJudged},
+    reading::EventReader,
+    report::{Report, RunPart},
+};
+use evidence::{Header, MalformedRecord, Promise};
+use findings::{Finding, Kind};
+use histories::{Attempt, EventRef};
+
+#[derive(Clone, Default)]
+pub(crate) struct TimestampCheck(TimestampFinder);
+
+impl EventReader for TimestampCheck {
+    fn reads_operations(&self) -> bool {
+        false
+    }
+
+    fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        self.0.observe(event);
+        Ok(())
+    }
+}
+
+impl Check for TimestampCheck {
+    type Report = Option<TimestampsJudged>;
+
+    fn name(&self) -> &'static str {
+        "timestamps"
+    }
+
+    fn obliged(&self, header: &Header) -> Option<&'static str> {
+        announced(header, Promise::TIMESTAMPS, "PD's timestamps")
+    }
+
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Copy(self.clone()))
+    }
+
+    fn finish(self, _: &Facts<'_>) -> Outcome<Self::Report> {
+        let Some(timestamps) = self.0.finish() else { return Outcome::default() };
+        Outcome::of(finding(&timestamps))
+            .covering("timestamps", timestamps.given)
+            .with_report(Some(timestamps))
+    }
+}
+
+/// A long run keeps the report of the part that failed. The check's coverage has the total.
+impl Report for Option<TimestampsJudged> {
+    fn merge(&mut self, next: &Self, part: &RunPart) {
+        if part.has_failed {
+            self.clone_from(next);
+        }
+    }
+}
+
+pub(crate) fn finding(timestamps: &TimestampsJudged) -> Option<Finding> {
+    Some(Finding::new(Kind::Timestamps, "timestamps went back", timestamps.reason()?))
+}

@@ -1,0 +1,91 @@
+//! Finishes the checks of a history, and puts their outcomes into its verdict.
+
+use crate::{
+    Verdict,
+    checks::{
+        Listed,
+        check::{Outcome, missing},
+        claim::{Claim, Premise},
+        facts::Facts,
+    },
+    excuses::{Operations, Stage},
+    measurements::traffic::Traffic,
+    verdict::AuxiliaryKeys,
+};
+use evidence::Header;
+use findings::{Coverage, Severity};
+
+/// The checks that read from the stores after healing.
+const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
+
+/// Adds the outcome of each check to a verdict that has the measurements, and applies excuses.
+///
+/// A check that was obliged to have evidence, but covered and found nothing, gets a finding for that.
+pub(super) fn conclude(
+    checks: Vec<Listed>,
+    header: &Header,
+    traffic: &Traffic,
+    mut verdict: Verdict,
+    operations: &Operations<'_>,
+) -> Verdict {
+    let restarts_stores = checks.iter().any(|check| check.restarts_stores());
+    let stage = Stage { header, suspensions: traffic.suspensions(), restarts_stores };
+    verdict.auxiliary_keys =
+        header.key_count.get().map(|range| AuxiliaryKeys::of(&verdict.checked, range));
+    for check in checks {
+        let name = check.name();
+        let obliged = check.obliged(header);
+        let Outcome { findings, mut claims, warnings, covered, results, corrected_results, report } =
+            check.finish(&facts(&verdict, &stage, traffic));
+
+        if let Some(report) = report {
+            verdict.reports.store(report);
+        }
+        if let Some(corrected) = corrected_results {
+            verdict.requests = corrected;
+        }
+        verdict.requests.extend(results);
+        verdict.warnings.extend(warnings);
+
+        claims.extend(findings.into_iter().map(Claim::from));
+        let is_silent = claims.iter().all(|claim| claim.finding.severity == Severity::Leak)
+            && covered.values().all(|count| *count == 0);
+        if is_silent && let Some(evidence) = obliged {
+            claims.push(missing_evidence(name, evidence));
+        }
+        stage.admit(name, claims, &mut verdict);
+        if obliged.is_some() || !covered.is_empty() {
+            verdict.checks.push(Coverage::new(name, obliged, covered));
+        }
+    }
+    stage.finish(operations, &mut verdict);
+    verdict.concluded()
+}
+
+fn facts<'a>(verdict: &'a Verdict, stage: &Stage<'a>, traffic: &'a Traffic) -> Facts<'a> {
+    Facts {
+        header: stage.header,
+        traffic,
+        setup: &verdict.setup,
+        workload: &verdict.workload,
+        nemesis: &verdict.nemesis,
+        cluster: &verdict.cluster,
+        checked: &verdict.checked,
+        anomalies: &verdict.evidence.transactions,
+        restarts_stores: stage.restarts_stores,
+        findings: &verdict.findings,
+        excused: &verdict.excused,
+        coverage: &verdict.checks,
+        requests: &verdict.requests,
+        interleavings: verdict.reports.interleavings.as_ref(),
+        liveness: verdict.reports.liveness.as_ref(),
+    }
+}
+
+fn missing_evidence(check: &str, evidence: &str) -> Claim {
+    let mut premises = vec![Premise::Healthy];
+    if FINAL_READS.contains(&check) {
+        premises.push(Premise::FINAL_READS);
+    }
+    Claim::new(missing(format!("the history lacks {evidence}")), premises)
+}
