@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use crate::call::NEVER;
 
 /// An operation to be drawn.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names of the fields explain them")]
 pub struct Drawn {
     pub caller: String,

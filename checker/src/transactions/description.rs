@@ -23,12 +23,13 @@ const SHOWN_MAX: usize = 8;
 /// The widest drawing, in characters, that shows steps beside each other: a terminal has more.
 const WIDTH_MAX: usize = 88;
 
-/// The part as a counterexample; the marked transaction is the one that is most to blame.
+/// The part as a counterexample, and its transactions as they are drawn. The marked one is most to
+/// blame.
 pub(super) fn counterexample(
     part: &Part,
     (sentence, marked): (String, Option<u32>),
     may_be_smaller: bool,
-) -> Counterexample {
+) -> (Counterexample, Vec<Drawn>) {
     let order = order(part.0.iter().map(|taken| (taken.txn.invoke, taken.txn.event)));
     let drawn = order.iter().map(|at| {
         let taken = &part.0[*at];
@@ -53,15 +54,17 @@ pub(super) fn counterexample(
         }
     });
     let event = |at: usize| part.0[at].txn.event;
-    Counterexample {
+    let drawn: Vec<Drawn> = drawn.collect();
+    let counterexample = Counterexample {
         sentence,
         about: marked.map(|at| event(at as usize)),
         operations: order.iter().map(|at| event(*at)).collect(),
         may_be_smaller,
-        drawing: draw_transactions(&drawn.collect::<Vec<_>>()),
+        drawing: draw_transactions(&drawn),
         explained: Vec::new(),
         events: part.events(),
-    }
+    };
+    (counterexample, drawn)
 }
 
 /// The transactions side by side, with their steps; below them if there is no room.

@@ -122,10 +122,11 @@ fn described(
         Some((_, reads)) => description::fractured((part, &recorded), &found, *reads),
         None => description::sentence((part, &recorded), &found, smallest, marked),
     };
-    let counterexample = description::counterexample(part, (sentence, marked), !is_minimal);
+    let (counterexample, drawn) =
+        description::counterexample(part, (sentence, marked), !is_minimal);
     let cycle = cycle::of(&recorded, &found.versions, smallest);
     let kind = if found.anomalies.is_empty() { smallest.kind } else { specific(part, smallest) };
-    Some(Anomalous { kind, counterexample, cycle })
+    Some(Anomalous { kind, counterexample, drawn, cycle })
 }
 
 /// The name of an anomaly by the steps that it needs. The checks see only reads and writes.
@@ -155,6 +156,6 @@ fn unexplained(part: &Part, kind: AnomalyKind) -> Anomalous {
     let sentence =
         format!("{kind}; the anomaly involves these transactions and others that are not shown");
     let marked = part.0.iter().rposition(Taken::reads).map(|at| at as u32);
-    let counterexample = description::counterexample(part, (sentence, marked), true);
-    Anomalous { kind, counterexample, cycle: Vec::new() }
+    let (counterexample, drawn) = description::counterexample(part, (sentence, marked), true);
+    Anomalous { kind, counterexample, drawn, cycle: Vec::new() }
 }

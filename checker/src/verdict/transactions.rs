@@ -9,6 +9,7 @@ use super::anomaly::AnomalyKind;
 use super::counterexample::Counterexample;
 use super::dependency::Dependency;
 use super::validity::Validity;
+use crate::lanes::Drawn;
 
 /// The largest number of transactions that a person can follow.
 pub(crate) const FOLLOWED_MAX: usize = 6;
@@ -82,6 +83,10 @@ pub struct Anomalous {
     pub kind: AnomalyKind,
     /// The transactions that show it.
     pub counterexample: Counterexample,
+    /// The transactions of the counterexample, T1 first, for drawing them again. Not part of
+    /// `verdict.json`.
+    #[serde(skip)]
+    pub drawn: Vec<Drawn>,
     /// The dependency cycle among them, each edge leading to the next; empty if it is not a cycle.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub cycle: Vec<Dependency>,

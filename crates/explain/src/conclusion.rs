@@ -8,6 +8,7 @@ use crate::{
     words::{self, moment},
 };
 
+/// It ends a conclusion that names a store, but no event that sets its responses apart.
 pub(crate) const NO_EVENT: &str = "; no event stands out";
 
 /// The evidence about an example.
@@ -24,17 +25,22 @@ pub(crate) struct Conclusion<'a, 'b> {
 }
 
 impl Conclusion<'_, '_> {
-    pub fn of(&self, blame: &Blame<'_>) -> String {
+    /// Returns the sentence, and true if [`NO_EVENT`] applies to it.
+    pub fn of(&self, blame: &Blame<'_>) -> (String, bool) {
         let stores = either(blame.stores.iter().copied());
         match (blame.store(), self.lead) {
-            (None, _) => format!("the evidence points to {stores}: {}", doubt(blame.ground)),
+            (None, _) => {
+                (format!("the evidence points to {stores}: {}", doubt(blame.ground)), false)
+            }
             (_, Some(lead)) => {
                 let is_certain = self.is_backed || blame.ground.is_of_authority();
                 let caveat = if is_certain { "" } else { "; that may be a coincidence" };
-                format!("the evidence points to {stores}, which {}{caveat}", self.part(lead))
+                let part = self.part(lead);
+                (format!("the evidence points to {stores}, which {part}{caveat}"), false)
             }
             (_, None) => {
-                format!("the evidence points to {stores}, which {}", self.deed(blame.ground))
+                let (deed, lacks_event) = self.deed(blame.ground);
+                (format!("the evidence points to {stores}, which {deed}"), lacks_event)
             }
         }
     }
@@ -58,9 +64,9 @@ impl Conclusion<'_, '_> {
         }
     }
 
-    fn deed(&self, ground: Ground<'_>) -> String {
+    fn deed(&self, ground: Ground<'_>) -> (String, bool) {
         let served = self.served;
-        match ground {
+        let deed = match ground {
             Ground::SharedTerm(it) => {
                 format!("voted twice in term {}, so that it was won twice", it.term.unwrap_or(0))
             }
@@ -75,7 +81,7 @@ impl Conclusion<'_, '_> {
                 "acknowledged a write that no other store is seen to have".into()
             }
             Ground::Sole if self.example.write.is_some() => {
-                format!("received the write and {served}{NO_EVENT}")
+                return (format!("received the write and {served}"), true);
             }
             Ground::Replicated(store) => {
                 format!("{served}; the write was replicated, since store-{store} returned it")
@@ -83,8 +89,9 @@ impl Conclusion<'_, '_> {
             Ground::HandedOver => {
                 format!("{served}; the write's leader had passed its log on in a transfer")
             }
-            _ => format!("{served}{NO_EVENT}"),
-        }
+            _ => return (served.into(), true),
+        };
+        (deed, false)
     }
 
     /// The conclusion if no store is known.

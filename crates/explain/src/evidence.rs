@@ -4,7 +4,7 @@ use crate::{
     Explanation, Happening, attribution,
     blame::{Blame, Ground, either},
     circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight},
-    conclusion::Conclusion,
+    conclusion::{Conclusion, NO_EVENT},
     contrast::{Difference, Tally},
     scene::{Request, SECOND_NS, Scene, Sighting},
     timeline::{Event, Kind, Role},
@@ -33,12 +33,14 @@ pub(crate) struct Comparison<'a> {
     pub is_loss: bool,
 }
 
+/// If the conclusion says that no event stands out, returns it without that remark, for a caller
+/// that may still find one.
 pub(crate) fn add(
     scene: &Scene<'_>,
     to: &mut Explanation,
     example: &Sighting<'_>,
     comparison: &Comparison<'_>,
-) {
+) -> Option<String> {
     let own = Circumstances::of(scene, example);
     let blame = Blame::of(scene, example, &own, comparison.is_loss);
     let lead = blame.as_ref().and_then(|it| comparison.lead(example, &own, it));
@@ -73,6 +75,7 @@ pub(crate) fn add(
     let is_backed = lead.is_some_and(|lead| comparison.sets_apart(lead));
     let served = comparison.deed(example);
     let conclusion = Conclusion { scene, example, own: &own, lead, is_backed, served };
+    let mut without_remark = None;
     match &blame {
         None => {
             to.conclusion =
@@ -92,7 +95,13 @@ pub(crate) fn add(
             );
         }
         Some(it) => {
-            (to.store, to.conclusion) = (it.store(), conclusion.of(it));
+            let (sentence, lacks_event) = conclusion.of(it);
+            to.store = it.store();
+            to.conclusion = sentence;
+            if lacks_event {
+                without_remark = Some(to.conclusion.clone());
+                to.conclusion.push_str(NO_EVENT);
+            }
             to.suspects = it.stores.iter().copied().filter(|_| it.store().is_none()).collect();
         }
     }
@@ -128,6 +137,7 @@ pub(crate) fn add(
         _ if is_backed => attribution::responses::of_event(scene, to),
         _ => None,
     };
+    without_remark
 }
 
 /// What some stores' replicas of the key went through, and every fault during the write or the read.

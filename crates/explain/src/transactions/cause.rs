@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     Evidence, Explanation, Happening, Trouble, blame,
-    conclusion::{NO_EVENT, dated},
+    conclusion::dated,
     contrast::Tally,
     evidence, other_checks,
     scene::{Request, SECOND_NS, Scene, Sighting, spread},
@@ -102,7 +102,7 @@ fn of_stores(
         is_of_commit: example.rule.is_of_commit(),
         is_loss: false,
     };
-    evidence::add(scene, to, &own, &comparison);
+    let mut without_remark = evidence::add(scene, to, &own, &comparison);
     if example.rule == Rule::CommitBelowRead
         && let Some(read) = request(scene, own.key, example.other, Some(example))
     {
@@ -123,18 +123,24 @@ fn of_stores(
                 "the evidence points to {}: each served a part of these transactions that can cause this",
                 blame::either(stores)
             );
+            without_remark = None;
             to.events.iter_mut().for_each(|it| it.is_trigger = false);
         }
     }
     if to.trigger().is_none() {
-        add_failover(scene, to, &own);
+        add_failover(scene, to, &own, without_remark.as_deref());
     }
     to.component = layer::component(scene, versions, to, example, [&wrong, &correct]);
 }
 
 /// Locks and commits outlive a leader, so a failure may need a failover that preceded its own
 /// transactions. One run cannot show that, so the events are listed and none is the trigger.
-fn add_failover(scene: &Scene<'_>, to: &mut Explanation, own: &Sighting<'_>) {
+fn add_failover(
+    scene: &Scene<'_>,
+    to: &mut Explanation,
+    own: &Sighting<'_>,
+    without_remark: Option<&str>,
+) {
     let begun_ns = own.write.iter().map(|it| it.invoke_ns).fold(own.read.invoke_ns, u64::min);
     let span = begun_ns.saturating_sub(FAILOVER_NS)..=own.read.end_ns;
     let elections =
@@ -158,7 +164,7 @@ fn add_failover(scene: &Scene<'_>, to: &mut Explanation, own: &Sighting<'_>) {
     let (leader, earlier) = (election.store.unwrap_or(0), length(begun_ns - election.at_ns));
     to.conclusion = format!(
         "{}; store-{leader} had been elected {earlier} earlier{}",
-        to.conclusion.trim_end_matches(NO_EVENT),
+        without_remark.unwrap_or(&to.conclusion),
         faults.unwrap_or_default()
     );
     cited.push(election);

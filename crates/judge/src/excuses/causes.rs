@@ -6,6 +6,7 @@
 use super::Stage;
 use crate::{
     OPERATIONS, Verdict,
+    checks::guarantees::client_calls,
     excuses::known::{
         circumstances, destroyed_peer, lagging_leader, may_merge_gets, merged_gets, restores,
         stock_scans,
@@ -59,7 +60,7 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, verdict: &mut
     }
     // This bug is known only in its reproducer, so it never keeps a run going.
     if run.client == stock_scans::CLIENT && !operations.is_growing {
-        operations.trace_stock_scans(&mut verdict.findings);
+        operations.trace_stock_scans(verdict);
     }
     if stage.header.promises(Promise::FOLLOWER_READS) {
         operations.trace_lagging_leader(&mut verdict.findings);
@@ -114,14 +115,17 @@ impl Operations<'_> {
         }
     }
 
-    fn trace_stock_scans(&self, findings: &mut [Finding]) {
+    fn trace_stock_scans(&self, Verdict { findings, reports, .. }: &mut Verdict) {
+        let scans = || reports.endless_calls.iter().filter(|calls| calls.is_scan);
         let rest = LazyCell::new(|| stock_scans::check_rest((self.events)()?, self.options));
         let misses_keys = findings.iter().any(|it| it.kind == Kind::MissingKey);
         for finding in findings {
             let is_effect = match finding.kind {
                 Kind::OldValue | Kind::NoOrder => misses_keys && self.is_cause(*rest),
                 Kind::Contradiction => self.is_cause(*rest),
-                Kind::EndlessCalls => finding.detail().is_some_and(|it| it.contains("scan")),
+                Kind::EndlessCalls => {
+                    scans().any(|calls| finding.identity == client_calls::finding(calls).identity)
+                }
                 _ => false,
             };
             if is_effect {

@@ -33,6 +33,9 @@ const KEPT_MAX: usize = 10_000;
 pub struct EndlessCalls {
     /// The kind of operation; of a scan also its end.
     pub operation: String,
+    /// True for any kind of scan. Verdicts do not store it.
+    #[serde(skip)]
+    pub(crate) is_scan: bool,
     /// The number of calls.
     pub calls: u64,
     /// The number of calls of the kind that succeeded in the whole run.
@@ -46,7 +49,7 @@ pub struct EndlessCalls {
 impl EndlessCalls {
     /// The finding in a sentence, as a reason of the verdict.
     pub fn reason(&self) -> String {
-        let Self { operation, calls, succeeded, others, deadline_ms } = self;
+        let Self { operation, calls, succeeded, others, deadline_ms, .. } = self;
         format!(
             "liveness: {calls} calls of {operation} did not complete within {:.1} s, although no \
              fault was active and at least {others} other operations succeeded during each; \
@@ -60,6 +63,7 @@ impl EndlessCalls {
 #[derive(Debug, Clone)]
 struct LateCall {
     operation: String,
+    is_scan: bool,
     begin_ns: u64,
     end_ns: u64,
     others: u64,
@@ -95,6 +99,7 @@ impl EndlessFinder {
             }
             WhatRef::Complete(operation, outcome) => {
                 let Some((begin_ns, before)) = self.open.remove(&client) else { return };
+                let is_scan = matches!(operation, OperationRef::Other(Operation::Scan { .. }));
                 let (operation, end_ns) = (kind(operation), event.time_ns);
                 if matches!(outcome, OutcomeRef::Ok(_)) {
                     self.successes += 1;
@@ -104,7 +109,7 @@ impl EndlessFinder {
                     && self.late.len() < KEPT_MAX
                 {
                     let others = self.successes - before;
-                    self.late.push(LateCall { operation, begin_ns, end_ns, others });
+                    self.late.push(LateCall { operation, is_scan, begin_ns, end_ns, others });
                 }
             }
             WhatRef::FaultInvoke(_) | WhatRef::FaultComplete(_) => {}
@@ -127,6 +132,7 @@ impl EndlessFinder {
         for call in self.late.iter().filter(at_peace) {
             let of_kind = found.entry(&call.operation).or_insert_with(|| EndlessCalls {
                 operation: call.operation.clone(),
+                is_scan: call.is_scan,
                 calls: 0,
                 succeeded: self.succeeded.get(&call.operation).copied().unwrap_or_default(),
                 others: call.others,

@@ -14,15 +14,16 @@ pub(crate) fn draw(run: &mut Verdict) {
         return;
     };
     let place = verdict.anomalies.iter().position(|it| std::ptr::eq(it, own));
-    let Some(found) = place.map(|at| &mut verdict.anomalies[at].counterexample) else { return };
-    let known =
-        (1..).zip(&found.operations).map(|(number, it)| (*it, label(&found.drawing, number)));
-    let further = failure.protocol.further.iter().map(|it| (it.operation, Some(it.text.clone())));
+    let Some(anomaly) = place.map(|at| &mut verdict.anomalies[at]) else { return };
+    let found = &mut anomaly.counterexample;
+    let known = found.operations.iter().zip(&anomaly.drawn);
+    let known = known.map(|(operation, drawn)| (*operation, &drawn.label));
+    let further = failure.protocol.further.iter().map(|it| (it.operation, &it.text));
     let drawn = known.chain(further).map(|(operation, label)| {
         let step = failure.example.iter().find(|it| it.operation == operation)?;
         Some(Drawn {
             caller: format!("client {}", step.client?),
-            label: label?,
+            label: label.clone(),
             invoke: step.invoke_ns,
             finish: step.finish_ns.unwrap_or(u64::MAX),
             is_marked: matches!(step.part, Part::FirstWrong | Part::OtherSide),
@@ -34,14 +35,4 @@ pub(crate) fn draw(run: &mut Verdict) {
         let lines = checker::draw_transactions(&all).into_iter();
         found.drawing = lines.map(|it| it.replace("┤ ✗", mark)).collect();
     }
-}
-
-/// A transaction's steps, which a drawing has in its lane or in a line below.
-fn label(drawing: &[String], number: usize) -> Option<String> {
-    let (below, within) = (format!("T{number}: "), format!("├ T{number}: "));
-    let in_lane = |line: &String| {
-        let steps = line.split_once(&within)?.1.split('┤').next()?;
-        Some(steps.trim_end_matches(['✗', '→', '─', ' ']).to_owned())
-    };
-    drawing.iter().find_map(|line| line.strip_prefix(&below).map(str::to_owned).or(in_lane(line)))
 }

@@ -2,42 +2,51 @@
 //! The checker marks the first that missed a write, which may have been right to miss it.
 
 use crate::Verdict;
+use checker::{Anomalous, Drawn};
 
-const MARK: &str = " ✗";
-
-pub(crate) fn move_to_wrong_transactions(run: &mut Verdict) {
-    let wrong = run.explanations.iter().flat_map(|it| &it.protocol.wrong_transactions);
-    let wrong: Vec<u64> = wrong.map(|it| it.operation).collect();
-    let anomalies = run.checked.transactions.iter_mut().flat_map(|it| &mut it.anomalies);
-    for found in anomalies.map(|it| &mut it.counterexample).filter(|_| !wrong.is_empty()) {
-        let place = wrong.iter().find_map(|own| found.operations.iter().position(|it| it == own));
-        if place.map(|at| found.operations[at]) != found.about {
-            for line in &mut found.drawing {
-                *line = marked(line, place.map(|at| at + 1));
-            }
+pub(crate) fn move_to_wrong_transactions(verdict: &mut Verdict) {
+    let protocols = verdict.explanations.iter().map(|failure| &failure.protocol);
+    let wrong = protocols.flat_map(|protocol| &protocol.wrong_transactions);
+    let wrong: Vec<u64> = wrong.map(|transaction| transaction.operation).collect();
+    if wrong.is_empty() {
+        return;
+    }
+    let Some(transactions) = &mut verdict.checked.transactions else { return };
+    for Anomalous { counterexample, drawn, .. } in &mut transactions.anomalies {
+        let operations = &counterexample.operations;
+        let index = wrong.iter().find_map(|event| operations.iter().position(|own| own == event));
+        if index.map(|index| operations[index]) != counterexample.about {
+            counterexample.drawing = draw_with_mark(drawn, index);
         }
     }
 }
 
-fn marked(line: &str, number: Option<usize>) -> String {
-    let mut line = line.replace(&format!("┤{MARK}"), "┤  ").trim_end().to_owned();
-    let begin = [':', ' '].iter().find_map(|next| line.find(&format!("├ T{}{next}", number?)));
-    if let Some(end) = begin.and_then(|at| Some(at + line[at..].find('┤')? + '┤'.len_utf8())) {
-        let spaces = line[end..].bytes().take(2).take_while(|it| *it == b' ').count();
-        line.replace_range(end..end + spaces, MARK);
+fn draw_with_mark(transactions: &mut [Drawn], marked: Option<usize>) -> Vec<String> {
+    for (index, transaction) in transactions.iter_mut().enumerate() {
+        transaction.is_marked = Some(index) == marked;
     }
-    line
+    checker::draw_transactions(transactions)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::marked;
+    use super::*;
 
     #[test]
-    fn only_the_numbered_transaction_has_the_mark() {
-        let line = "client 1  ├ T1: read x ┤ ✗  ├ T12 ─┤";
-        assert_eq!(marked(line, Some(1)), line);
-        assert_eq!(marked(line, Some(12)), "client 1  ├ T1: read x ┤    ├ T12 ─┤ ✗");
-        assert_eq!(marked(line, None), "client 1  ├ T1: read x ┤    ├ T12 ─┤");
+    fn only_the_chosen_transaction_has_the_mark() {
+        let mut transactions = [1, 2].map(|client| Drawn {
+            caller: format!("client {client}"),
+            label: "read x".into(),
+            invoke: client * 10,
+            finish: client * 10 + 1,
+            is_marked: client == 1,
+        });
+        for (marked, expected) in
+            [(Some(0), [true, false]), (Some(1), [false, true]), (None, [false, false])]
+        {
+            let lines = draw_with_mark(&mut transactions, marked);
+            let marks: Vec<bool> = lines.iter().map(|line| line.ends_with("┤ ✗")).collect();
+            assert_eq!(marks, expected, "{lines:?}");
+        }
     }
 }

@@ -61,7 +61,7 @@ pub fn drawn(judged: &Verdict) -> Vec<String> {
         }
     }
     let transactions = judged.checked.transactions.iter();
-    for anomaly @ Anomalous { kind, counterexample: found, cycle } in
+    for anomaly @ Anomalous { kind, counterexample: found, cycle, .. } in
         transactions.flat_map(|it| it.ranked().into_iter().chain(&it.allowed)).take(DRAWN_MAX)
     {
         lines.push(String::new());
