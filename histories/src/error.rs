@@ -5,10 +5,9 @@
 //! history is an error and never a verdict. This file does not know which format was read.
 
 use std::io;
-use std::path::Path;
 
-use crate::jsonl::segments;
-use crate::{event::ClientId, import::number_in_file};
+use crate::client_ids::number_in_file;
+use crate::event::ClientId;
 
 /// The reason that a history could not be read.
 #[derive(Debug, thiserror::Error)]
@@ -67,7 +66,7 @@ pub(crate) fn excerpt(text: &[u8]) -> String {
 }
 
 /// A message without its middle, if it is long.
-fn shortened(error: &ReadError) -> String {
+pub(crate) fn shortened(error: &ReadError) -> String {
     let message = error.to_string();
     let starts = || message.char_indices().map(|(at, _)| at);
     match (starts().nth(MESSAGE_MAX / 2), starts().nth_back(MESSAGE_MAX / 2)) {
@@ -81,22 +80,6 @@ fn shortened(error: &ReadError) -> String {
 impl ReadError {
     pub(crate) fn shape(line: u64, reason: String) -> Self {
         Self::Malformed { line, reason: MalformedReason::Shape(reason) }
-    }
-
-    /// The error with the file that it is about. Of a history in several segments this is the
-    /// segment, and the line is counted there.
-    pub fn in_history(&self, history: &Path) -> String {
-        let (Self::TornTail { line } | Self::Malformed { line, .. }) = self else {
-            return format!("{}: {}", history.display(), shortened(self));
-        };
-        let Some((segment, line)) = segments::place_of_line(history, *line) else {
-            return format!("{}: {}", history.display(), shortened(self));
-        };
-        let there = match self {
-            Self::Malformed { reason, .. } => Self::Malformed { line, reason: reason.clone() },
-            _ => Self::TornTail { line },
-        };
-        format!("{}: {}", segment.display(), shortened(&there))
     }
 }
 

@@ -3,7 +3,7 @@
 //! Pure data. `index` is assigned by the recorder in the order of recording; `time_ns` comes from
 //! the run's one monotonic clock and is authoritative.
 
-use crate::fault::FaultEvent;
+use crate::fault::{FaultEvent, FaultStep, ModeEffect, field};
 use crate::operation::{Answer, Operation};
 
 /// A logical sequential client (Jepsen's *process*). It is retired after an `info` and replaced by
@@ -82,4 +82,22 @@ pub struct Event {
     pub error: Option<String>,
     /// The attempts behind a completion, if the client records them.
     pub attempts: Vec<Attempt>,
+}
+
+impl FaultEvent {
+    /// The pair of events for an observation, which begins and ends at once.
+    pub fn pair(self) -> [What; 2] {
+        [What::FaultInvoke(self.clone()), What::FaultComplete(self)]
+    }
+}
+
+impl ModeEffect {
+    /// The pair of events for the history.
+    pub fn events(&self) -> [What; 2] {
+        FaultEvent::new(FaultStep::ModeEffect)
+            .with(field::NAME, self.name.clone())
+            .with(field::TIMES, self.times)
+            .with(field::TRIES, self.tries)
+            .pair()
+    }
 }

@@ -14,6 +14,7 @@
 
 mod beginning;
 mod borrowed;
+mod client_ids;
 pub mod cluster_sample;
 mod compressed;
 mod edn;
@@ -36,11 +37,14 @@ pub mod plain_file;
 mod recorder;
 mod shard;
 pub mod source;
+mod text;
 mod torn_end;
+mod touched_keys;
 pub mod transaction;
 mod window;
 
 pub use borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
+pub use client_ids::number_in_file;
 pub use compressed::decompressed;
 pub use error::{MalformedReason, ReadError};
 pub use event::{Attempt, ClientId, Event, Header, Outcome, Process, What};

@@ -4,6 +4,7 @@
 //! them without storing anything. [`Forms`] streams the top-level values of a file. Numbers get one
 //! spelling; tags, comments and values after `#_` are dropped.
 
+mod error;
 mod forms;
 mod numbers;
 mod parser;
@@ -12,7 +13,8 @@ mod strings;
 mod tests;
 mod value;
 
+pub(crate) use error::EdnError;
 pub(crate) use forms::{Forms, is_comment};
 pub(crate) use numbers::plain_number;
-pub(crate) use parser::{Dialect, EdnError, Parser};
+pub(crate) use parser::{Dialect, Parser};
 pub(crate) use value::{Edn, Kind, NodeId, Tape};

@@ -2,6 +2,7 @@
 //!
 //! Bytes that are not UTF-8 are kept as they are, so distinct values stay distinct.
 
+use super::error::EdnError;
 use super::numbers::plain_number;
 use super::strings;
 use super::value::{Kind, NodeId, Tape};
@@ -14,15 +15,6 @@ pub(crate) enum Dialect {
     Edn,
     /// Colons are white space like commas, `null` is nil, and there are no symbols.
     Json,
-}
-
-/// An error in the text.
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) enum EdnError {
-    /// The text ends inside a value.
-    Torn,
-    Exceeds(Limit),
-    Unexpected(String),
 }
 
 /// Reads values one after another.

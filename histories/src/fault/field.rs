@@ -2,11 +2,10 @@
 
 use super::{ExitDiagnosis, ReplicaComparison, ServerActivity};
 use crate::cluster_sample::ProcessWord;
+use crate::jsonl::Text;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeMap;
-
-pub use super::key_bounds::KeyBounds;
 
 /// A field of a line's value.
 pub struct Field<T> {
@@ -387,3 +386,7 @@ pub enum EarlyEnd {
     /// A process of the cluster ended or hung while the keys were loaded.
     NotLoaded,
 }
+
+/// The keys of a region: its first one, and the one behind its last; the empty key = no end.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyBounds(pub Text, pub Text);

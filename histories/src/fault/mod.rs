@@ -11,7 +11,6 @@
 
 mod diagnosis;
 pub mod field;
-mod key_bounds;
 mod mode_effect;
 mod replica_comparison;
 mod server_activity;
@@ -25,7 +24,6 @@ pub use server_activity::ServerActivity;
 pub use shown_name::{name_by_order, shown_name};
 pub use step::{FaultStep, StepKind};
 
-use crate::event::What;
 use field::Field;
 use serde_json::{Map, Value as Json};
 
@@ -75,11 +73,6 @@ impl FaultEvent {
     /// The regions whose leaders or voters the line compares; empty if there are none.
     pub fn regions(&self) -> Vec<field::RegionChange> {
         self.get(field::REGIONS).unwrap_or_default()
-    }
-
-    /// The pair of events for an observation, which begins and ends at once.
-    pub fn pair(self) -> [What; 2] {
-        [What::FaultInvoke(self.clone()), What::FaultComplete(self)]
     }
 
     /// The line's `value`.

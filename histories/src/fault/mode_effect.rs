@@ -2,8 +2,7 @@
 //!
 //! A run writes one `mode-effect` observation per mode at its end.
 
-use super::{FaultEvent, FaultStep, field};
-use crate::event::What;
+use super::{FaultEvent, field};
 use serde::{Deserialize, Serialize};
 
 /// The number of times that a requested mode took effect.
@@ -19,15 +18,6 @@ pub struct ModeEffect {
 }
 
 impl ModeEffect {
-    /// The pair of events for the history.
-    pub fn events(&self) -> [What; 2] {
-        FaultEvent::new(FaultStep::ModeEffect)
-            .with(field::NAME, self.name.clone())
-            .with(field::TIMES, self.times)
-            .with(field::TRIES, self.tries)
-            .pair()
-    }
-
     /// Reads the record. An unreadable count is zero, so that it cannot make a run valid.
     pub fn read(event: &FaultEvent) -> Self {
         Self {

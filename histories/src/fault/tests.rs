@@ -1,6 +1,7 @@
 //! Lines of the nemesis: their names, their types, and what this version does not know.
 
 use super::*;
+use crate::event::What;
 use crate::jsonl::{Reader, Writer};
 use std::collections::BTreeSet;
 

@@ -13,14 +13,18 @@ use rustc_hash::FxBuildHasher;
 
 use super::clock::{Clock, LastEvent};
 use super::conventions::{Conventions, FailedCas, NilReads, OrderSource};
-use super::elle::{self, Transactions};
 use super::line_order::LineOrder;
 use super::raw::{EventType, RawEvent, RawProcess, Reading};
 use super::registers::Registers;
-use super::sessions::{self, Listing};
 use super::survey::{Operations, Survey};
-use super::{client_id, further_id, independent, workloads};
+use super::{
+    elle::{self, Transactions},
+    independent,
+    sessions::{self, Listing},
+    workloads,
+};
 use crate::borrowed::{AnswerRef, EventRef, OperationRef, OutcomeRef, WhatRef};
+use crate::client_ids::{client_id, further_id};
 use crate::error::MalformedReason;
 use crate::event::{ClientId, Event, Process};
 use crate::fault::FaultEvent;

@@ -5,7 +5,8 @@
 //! operation that overlaps the last one of its client gets another id of it. That demands less
 //! of the order and so accuses nobody.
 
-use super::{FilePosition, Imported, further_id};
+use super::{FilePosition, Imported};
+use crate::client_ids::further_id;
 use crate::event::{Event, Outcome, Process, What};
 use crate::operation::{Answer, Operation};
 use std::collections::HashMap;

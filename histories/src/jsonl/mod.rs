@@ -78,15 +78,14 @@ mod read;
 pub mod segments;
 mod shapes;
 mod stream;
-mod text;
 mod transactions;
 mod values;
 mod write;
 
+pub use crate::text::Text;
 pub use open::{Position, open, text};
 pub(crate) use open::{open_bytes, open_found};
 pub use read::Reader;
-pub use text::Text;
 pub(crate) use values::ValueReader;
 pub use write::{Writer, event_line};
 

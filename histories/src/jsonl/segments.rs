@@ -17,6 +17,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Map, Value as Json};
 
 use crate::compressed::uncompressed;
+use crate::error::{ReadError, shortened};
 use crate::jsonl::FORMAT;
 use crate::jsonl::open::{Counting, Position};
 use crate::plain_file;
@@ -187,4 +188,22 @@ fn open(history: &Path, number: u64) -> io::Result<(File, PathBuf)> {
             compressed.display()
         ),
     ))
+}
+
+impl ReadError {
+    /// The error with the file that it is about. Of a history in several segments this is the
+    /// segment, and the line is counted there.
+    pub fn in_history(&self, history: &Path) -> String {
+        let (Self::TornTail { line } | Self::Malformed { line, .. }) = self else {
+            return format!("{}: {}", history.display(), shortened(self));
+        };
+        let Some((segment, line)) = place_of_line(history, *line) else {
+            return format!("{}: {}", history.display(), shortened(self));
+        };
+        let there = match self {
+            Self::Malformed { reason, .. } => Self::Malformed { line, reason: reason.clone() },
+            _ => Self::TornTail { line },
+        };
+        format!("{}: {}", segment.display(), shortened(&there))
+    }
 }

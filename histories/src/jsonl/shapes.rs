@@ -8,9 +8,9 @@ use serde_json::value::RawValue;
 
 use crate::error::MalformedReason;
 use crate::json_numbers::quoted_as_written;
-use crate::jsonl::text::Text;
 use crate::jsonl::transactions::TransactionValue;
 use crate::operation::{Answer, Key, Operation, Value};
+use crate::text::Text;
 
 /// Parses a client's operation from an invocation's `f`, `key` and `value`.
 pub(super) fn operation(

@@ -6,11 +6,13 @@
 use std::fmt;
 
 use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
-use serde::de::{self, MapAccess, SeqAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{
+    Deserialize, Deserializer, Serialize,
+    de::{self, MapAccess, SeqAccess, Visitor},
+};
 
 use crate::error::MalformedReason;
-use crate::jsonl::text::Text;
+use crate::text::Text;
 use crate::transaction::{Committed, Isolation, Mode, Scan, Seen, Step, Transaction};
 
 #[derive(Serialize, Deserialize)]

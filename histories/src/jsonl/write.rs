@@ -10,10 +10,10 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::event::{Attempt, Event, Header, Outcome, Process, What};
 use crate::fault::FaultEvent;
-use crate::jsonl::text::Text;
 use crate::jsonl::transactions::TransactionValue;
 use crate::jsonl::{FORMAT, VERSION};
 use crate::operation::{Answer, Operation};
+use crate::text::Text;
 
 /// Writes one history.
 #[derive(Debug)]

@@ -49,7 +49,7 @@ impl Recording {
                 self.open.insert(client, self.operations.len());
                 self.operations.push(Operation {
                     event: event.index,
-                    client: histories::import::number_in_file(client),
+                    client: histories::number_in_file(client),
                     name: operation.name(),
                     invoke_ns: event.time_ns,
                     finish_ns: None,

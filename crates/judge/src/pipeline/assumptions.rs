@@ -3,10 +3,7 @@
 use crate::{Verdict, evidence::counterexamples};
 use checker::{Counterexample, HistoryVerdict, Validity};
 use evidence::Header;
-use histories::{
-    Answer, Outcome, Process, What,
-    import::{Assumed, number_in_file},
-};
+use histories::{Answer, Outcome, Process, What, import::Assumed, number_in_file};
 use std::{
     collections::BTreeSet,
     path::{Path, PathBuf},

@@ -1,13 +1,14 @@
 //! Reports the inferences of a conversion that the user should know of.
 
 use super::Converter;
+use crate::client_ids::number_in_file;
 use crate::error::excerpt;
 use crate::import::conventions::Assumed;
+use crate::import::independent;
 use crate::import::initial_state::InitialState;
 use crate::import::line_order::LineOrder;
 use crate::import::sessions::Listing;
 use crate::import::survey::Operations;
-use crate::import::{independent, number_in_file};
 
 impl Converter {
     /// The inferences that were made for the events so far.

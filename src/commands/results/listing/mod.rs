@@ -17,7 +17,7 @@ use crate::{
 };
 use evidence::{Evidence, Mark, Marks};
 use explain::timeline::{Recording, Responder, Timeline};
-use histories::{Attempt, EventRef, Process, ReadError, WhatRef, import::number_in_file};
+use histories::{Attempt, EventRef, Process, ReadError, WhatRef, number_in_file};
 use row::{Note, Row, Rows};
 use std::collections::BTreeSet;
 use text::words::decimal_seconds;

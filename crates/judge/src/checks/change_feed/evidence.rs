@@ -65,7 +65,7 @@ fn write(subject: &Subject, history: impl Iterator<Item = Event>) -> Option<(Ste
         let step = Step {
             part: Part::LastWrite,
             operation,
-            client: Some(histories::import::number_in_file(client)),
+            client: Some(histories::number_in_file(client)),
             text: format!("{verb}{}{note}", value.map_or_default(|it| format!(" {}", shown(it)))),
             invoke_ns,
             finish_ns,

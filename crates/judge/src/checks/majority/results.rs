@@ -81,7 +81,7 @@ impl MajorityCheck {
     /// The first request of each finding.
     pub(super) fn examples(&self) -> Vec<explain::Served> {
         let request = |it: &Served| explain::ServedRequest {
-            client: histories::import::number_in_file(it.client),
+            client: histories::number_in_file(it.client),
             key: it.request.key.clone(),
             begin_ns: it.request.begin_ns,
         };
@@ -93,7 +93,7 @@ impl MajorityCheck {
             let down = outages.filter(|it| it.begin_ns < *begin_ns && it.end_ns > *end_ns);
             explain::Served {
                 identity: self.finding(trial, served, all.len()).identity,
-                client: histories::import::number_in_file(*client),
+                client: histories::number_in_file(*client),
                 key: key.clone(),
                 begin_ns: *begin_ns,
                 end_ns: *end_ns,
@@ -123,7 +123,7 @@ impl MajorityCheck {
             };
             format!(
                 "client {}'s {} of {} from {} to {}: {missing}",
-                histories::import::number_in_file(served.client),
+                histories::number_in_file(served.client),
                 served.operation,
                 quoted(&key.to_string()),
                 moment(*begin_ns),

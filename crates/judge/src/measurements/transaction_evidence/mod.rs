@@ -187,7 +187,7 @@ fn transactions(
                 open.insert(client, all.len());
                 all.push(Involved {
                     event: event.index,
-                    client: histories::import::number_in_file(client),
+                    client: histories::number_in_file(client),
                     mode: request.mode,
                     invoke_ns: event.time_ns,
                     steps: request.steps,

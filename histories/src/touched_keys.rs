@@ -1,12 +1,7 @@
-//! The bounds of a fault's region, by which the operations on it are found.
+//! Tells whether an operation touches the keys of a fault's region.
 
 use crate::transaction::Step;
-use crate::{borrowed::OperationRef, jsonl::Text, operation::Operation};
-use serde::{Deserialize, Serialize};
-
-/// The keys of a region: its first one, and the one behind its last; the empty key = no end.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KeyBounds(pub Text, pub Text);
+use crate::{borrowed::OperationRef, fault::field::KeyBounds, operation::Operation};
 
 impl KeyBounds {
     /// Returns true if an operation is about a key between these bounds.
@@ -49,6 +44,7 @@ impl KeyBounds {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::jsonl::Text;
 
     fn bounds(start: &str, end: &str) -> KeyBounds {
         KeyBounds(Text(start.into()), Text(end.into()))
