@@ -7,17 +7,15 @@ use histories::{Key, jsonl::Text};
 use rayon::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::counterexample;
-use crate::engine::{self, Decision, KeyResult};
-use crate::findings;
+use crate::engine::{Decision, KeyResult};
 use crate::history::History;
 use crate::key_count::key_counts;
 use crate::key_history::KeyHistory;
 use crate::options::Options;
-use crate::transactions;
 use crate::verdict::{
     Contradiction, HistoryVerdict, KeyCount, KeyVerdict, TransactionsVerdict, Validity,
 };
+use crate::{counterexample, engine, findings, transactions};
 
 /// Judges a history.
 pub fn check(history: &History, options: &Options) -> HistoryVerdict {

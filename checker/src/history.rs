@@ -4,12 +4,12 @@
 //! In: the calls that a [`Collector`](crate::Collector) made of events. Out: for each key its calls
 //! in the order of invocation, 32 bytes each. It does not know events.
 
-use std::collections::BTreeMap;
-
-use histories::{
-    Answer, ClientId, Operation,
-    import::{INITIAL_CLIENT, number_in_file},
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
 };
+
+use histories::{Answer, ClientId, Key, Operation, import::INITIAL_CLIENT, number_in_file};
 
 use crate::call::Call;
 use crate::faults::Faults;
@@ -87,5 +87,33 @@ impl History {
             values[id as usize] = bytes;
         }
         values
+    }
+}
+
+impl History {
+    /// The keys that lack some of their scans or range deletes, each with the events that invoked
+    /// its calls. These operations alone give the key's verdict.
+    pub fn abridged_keys(&self) -> BTreeMap<Key, Vec<u64>> {
+        let events = |key: &KeyHistory| key.calls.iter().map(|call| call.event.into()).collect();
+        let abridged = self.keys.iter().filter(|key| key.is_abridged);
+        abridged.map(|key| (key.key.clone(), events(key))).collect()
+    }
+
+    /// A key with every range delete that covers it. A counterexample needs them, because it must
+    /// hold each write that its reads may have seen.
+    pub(crate) fn with_all_deletes<'a>(&self, key: &'a KeyHistory) -> Cow<'a, KeyHistory> {
+        // Settling may have used up deletes of unknown outcome. Such a key is read again.
+        if !key.is_abridged || key.settled.altered {
+            return Cow::Borrowed(key);
+        }
+        let deletes = key.calls.iter().filter(|call| call.is_delete());
+        let present: BTreeSet<u32> = deletes.map(|call| call.event).collect();
+        let omitted = self.delete_ranges.iter().filter(|delete| {
+            delete.range.contains(&key.key) && !present.contains(&delete.call.event)
+        });
+        let mut key = key.clone();
+        key.calls.extend(omitted.map(|delete| delete.call));
+        key.calls.sort_by_key(|call| (call.invoke, call.event));
+        Cow::Owned(key)
     }
 }

@@ -29,7 +29,8 @@ use std::cell::Cell;
 use histories::jsonl::Text;
 
 use crate::call::Call;
-use crate::engine::{self, Decision};
+use crate::engine;
+use crate::engine::Decision;
 use crate::history::History;
 use crate::key_history::KeyHistory;
 use crate::options::{Budget, Engine};

@@ -9,7 +9,7 @@
 
 use std::cmp::Reverse;
 
-use super::{Decision, KeyResult};
+use super::result::{Decision, KeyResult};
 use crate::call::{ABSENT, Call, ValueId};
 use crate::options::Budget;
 use crate::verdict::{DecidedBy, Searched, Stretch};

@@ -3,8 +3,9 @@
 use proptest::prelude::*;
 
 use super::amount::histories;
+use super::judge;
+use super::result::Decision;
 use super::tests::calls;
-use super::{Decision, judge};
 use crate::call::{ABSENT, ANYTHING, Call, NEVER, NOTHING};
 use crate::options::{Budget, Engine};
 

@@ -8,6 +8,7 @@ mod greedy;
 pub(crate) mod porcupine;
 mod relaxed;
 pub(crate) mod replaced;
+mod result;
 pub(crate) mod search;
 mod simplify;
 mod stretches;
@@ -15,7 +16,8 @@ pub(crate) mod unique;
 
 use crate::call::{Call, IMPOSSIBLE};
 use crate::options::{Budget, Engine};
-use crate::verdict::{DecidedBy, Searched, Undecided};
+use crate::verdict::{DecidedBy, Undecided};
+pub(crate) use result::{Decision, KeyResult};
 
 /// Decides one key with the given engine.
 pub(crate) fn judge(calls: &[Call], engine: Engine, budget: &Budget) -> KeyResult {
@@ -52,31 +54,6 @@ fn near_linear(calls: &[Call]) -> Result<KeyResult, Vec<Call>> {
         },
         Ok,
     )
-}
-
-/// The result of an engine for one key.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct KeyResult {
-    pub(crate) decision: Decision,
-    pub(crate) decided_by: DecidedBy,
-    /// Configurations explored.
-    pub(crate) explored: u64,
-    /// The stretches that needed a search; `None` if none did.
-    pub(crate) searched: Option<Searched>,
-}
-
-impl KeyResult {
-    fn new(decision: Decision, decided_by: DecidedBy, explored: u64) -> Self {
-        Self { decision, decided_by, explored, searched: None }
-    }
-}
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Decision {
-    Linearizable,
-    NotLinearizable,
-    /// Undecided, with the limit that was reached.
-    Unknown(Undecided),
 }
 
 #[cfg(test)]

@@ -21,8 +21,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use porcupine_rs::{Model, Operation, check_operations};
 
+use super::result::{Decision, KeyResult};
 use crate::call::{ABSENT, Call, NEVER, ValueId};
-use crate::engine::{Decision, KeyResult};
 use crate::options::Budget;
 use crate::verdict::{DecidedBy, Undecided};
 

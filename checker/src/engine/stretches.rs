@@ -9,8 +9,11 @@
 
 use std::ops::Range;
 
-use super::search::{self, Meter, States, Stop, Turn, UnknownCalls};
-use super::{Decision, KeyResult, unique};
+use super::{
+    result::{Decision, KeyResult},
+    search::{self, Meter, States, Stop, Turn, UnknownCalls},
+    unique,
+};
 use crate::call::{ABSENT, ANYTHING, Call, NEVER, NOTHING, ValueId};
 use crate::options::Budget;
 use crate::verdict::{DecidedBy, Searched, Stretch};

@@ -6,9 +6,8 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::amount::histories;
-use super::{
-    Decision, apart, greedy, judge, relaxed, replaced, search, simplify, stretches, unique,
-};
+use super::result::Decision;
+use super::{apart, greedy, judge, relaxed, replaced, search, simplify, stretches, unique};
 use crate::call::{ABSENT, ANYTHING, Call, NEVER, NOTHING, PRESENT, UNLIKE, ValueId};
 use crate::options::{Budget, Engine};
 

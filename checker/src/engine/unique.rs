@@ -7,8 +7,8 @@
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
+use super::result::{Decision, KeyResult};
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE, ValueId};
-use crate::engine::{Decision, KeyResult};
 use crate::near_linear::{self, Clash, Linearizability, Op, OperationSource};
 use crate::verdict::DecidedBy;
 

@@ -1,9 +1,7 @@
 //! The minimized counterexample of one wrong response, and what holds in all its orders.
 
-use super::{
-    KeyTrace, Wrong,
-    oracle::{Views, Work},
-};
+use super::key_trace::{KeyTrace, Wrong};
+use super::oracle::{Views, Work};
 use crate::{
     call::{ABSENT, ANYTHING, Call, NEVER},
     counterexample::{minimized, supported},

@@ -3,7 +3,8 @@
 //! A question that exceeds the budget stays open, and the [`Wrong`] says so.
 
 use super::{
-    Blame, Transition, Wrong,
+    Transition,
+    key_trace::{Blame, Wrong},
     oracle::{Views, Work},
     state,
     sweep::Sweep,

@@ -1,6 +1,6 @@
 //! The fragment of a trace that a stored finding holds, for a verdict whose history is not at hand.
 
-use super::{Access, Blame, KeyTrace, State, Wrong};
+use super::key_trace::{Access, Blame, KeyTrace, State, Wrong};
 use crate::{Content, Finding, FindingKind, FindingRole as Role};
 
 impl<'a> KeyTrace<'a> {

@@ -4,7 +4,7 @@
 //! lacks the claims of earlier wrong responses: a wrong read is left out, and a wrong CAS and its
 //! rival are puts. In a view, a call's `event` is its index among the key's calls.
 
-use super::Wrong;
+use super::key_trace::Wrong;
 use crate::{
     Budget, Engine,
     call::{ANYTHING, Call, IMPOSSIBLE, NEVER},

@@ -3,9 +3,12 @@
 //! The order leaves out wrong reads, and takes a wrong CAS and its rival as puts. Keys with unique
 //! values get the near-linear order of a proof, and the others a depth-first search with a budget.
 
-use super::{Depth, KeyTrace, State, refute, state, sweep::Sweep};
+use super::{
+    key_trace::{KeyTrace, State},
+    refute, state,
+    sweep::Sweep,
+};
 use crate::{
-    History, KeyVerdict, Validity,
     call::{ABSENT, Call, NEVER, ValueId},
     counterexample, proof,
 };
@@ -28,22 +31,6 @@ pub struct Transition {
     pub before: State,
     /// The key's state after it.
     pub after: State,
-}
-
-impl History {
-    /// Traces every key, one at a time, each with an order if one was found. Only the keys that
-    /// `verdicts` calls invalid can have wrong responses.
-    pub fn ordered_traces<'a>(
-        &'a self,
-        verdicts: &'a [KeyVerdict],
-    ) -> Box<dyn Iterator<Item = (KeyTrace<'a>, Option<Vec<Transition>>)> + 'a> {
-        let remarkable = verdicts.iter().filter(|it| it.validity != Validity::Valid);
-        let remarkable: std::collections::BTreeMap<_, _> =
-            remarkable.map(|it| (&it.key.0, it)).collect();
-        Box::new(self.keys.iter().map(move |key| {
-            self.trace(key, remarkable.get(&key.key).copied(), Depth::Order, remarkable.len())
-        }))
-    }
 }
 
 impl KeyTrace<'_> {

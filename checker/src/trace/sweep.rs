@@ -6,7 +6,8 @@
 //!   been written and before the request; or
 //! - `v` was written once, and an accepted CAS had replaced it.
 
-use super::{Blame, Wrong, oracle::Work};
+use super::key_trace::{Blame, Wrong};
+use super::oracle::Work;
 use crate::call::{ABSENT, ANYTHING, Call, IMPOSSIBLE, NOTHING, PRESENT, UNLIKE, ValueId};
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;

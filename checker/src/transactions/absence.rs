@@ -7,9 +7,12 @@ use std::collections::BTreeMap;
 
 use crate::call::ABSENT;
 
-use super::accesses::Accesses;
 use super::recorded::{Fate, Recorded, Saw};
-use super::timestamps::{self, Acknowledged, Moment};
+use super::{
+    moment::{self, Moment},
+    timestamps::acknowledged::Acknowledged,
+    versions::accesses::Accesses,
+};
 
 /// The writes of the keys that have deletes.
 pub(super) struct Deletes<'a> {
@@ -35,7 +38,7 @@ impl<'a> Deletes<'a> {
         for write in accesses.writes.iter().filter(|it| accesses.deleted[it.key as usize]) {
             let (txn, is_delete) = (&recorded.all[write.txn as usize], write.last == ABSENT);
             let writes = keys.entry(write.key).or_default();
-            match (txn.fate, txn.commit_ts.and_then(timestamps::commit)) {
+            match (txn.fate, txn.commit_ts.and_then(moment::commit)) {
                 (Fate::Unknown, _) if is_delete => {
                     let all = acknowledged.get_or_insert_with(|| Acknowledged::of(recorded));
                     let earliest = all.before(txn).filter(|_| real_time).map_or(0, |it| it.0);
@@ -79,10 +82,10 @@ impl<'a> Deletes<'a> {
                     after.map_or(Moment::MAX, |it| it.0.saturating_sub(1)),
                 )
             } else if read.at_commit {
-                let commit = timestamps::commit(txn.commit_ts?)?;
+                let commit = moment::commit(txn.commit_ts?)?;
                 (commit.saturating_sub(1), commit)
             } else {
-                let start = timestamps::start(txn.start_ts?)?;
+                let start = moment::start(txn.start_ts?)?;
                 (start, start)
             };
             let newest = writes.known.partition_point(|it| it.0 <= first).saturating_sub(1);

@@ -23,10 +23,10 @@ use histories::{
 use crate::call::{ABSENT, ValueId};
 
 use super::absence::Deletes;
-use super::accesses::Wrote;
-use super::lowering::Access;
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What, When};
 use super::versions::Versions;
+use super::versions::accesses::Wrote;
+use super::versions::lowering::Access;
 
 /// The smallest number of neighbours that are left out together.
 const TOGETHER_MIN: usize = 8;

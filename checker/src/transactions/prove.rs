@@ -6,12 +6,17 @@
 
 use serde::Serialize;
 
-use super::accesses::Wrote;
-use super::order::{self, Demands, Order};
 use super::part::Part;
 use super::recorded::{Fate, Recorded, Txn};
 use super::versions::Versions;
-use super::{Clock, Effort, sources, timestamps};
+use super::{
+    anomaly::Clock,
+    effort::Effort,
+    find,
+    order::{self, Demands, Order},
+    precedence, sources, timestamps,
+    versions::accesses::Wrote,
+};
 use crate::options::Options;
 use crate::verdict::{AnomalyKind, Timestamps, TransactionsVerdict, Validity};
 
@@ -85,7 +90,7 @@ fn order_of_all(
         return None;
     }
     let demands = Demands { timestamps, ..Demands::of(options) };
-    let Order::Found(next) = super::search(recorded, &versions, demands, options, &effort) else {
+    let Order::Found(next) = order::search(recorded, &versions, demands, options, &effort) else {
         return None;
     };
     let places = order::places(recorded, &versions, demands, &next)?;
@@ -93,8 +98,8 @@ fn order_of_all(
         let Txn { fate, event, .. } = recorded.all[txn as usize];
         // Nobody knows what one of unknown outcome saw. It may have locked that, so it starts late.
         let is_known = fate == Fate::Committed;
-        let start = if is_known { order::start(txn) } else { order::commit(txn) };
-        [start, order::commit(txn)].map(|moment| (places[moment as usize], event))
+        let start = if is_known { precedence::start(txn) } else { precedence::commit(txn) };
+        [start, precedence::commit(txn)].map(|moment| (places[moment as usize], event))
     });
     let mut moments: Vec<(u32, u64)> = moments.collect();
     moments.sort_unstable();
@@ -120,7 +125,7 @@ fn none_of_some(
         let txns = (0..).zip(&recorded.all).filter(|(_, txn)| events.contains(&txn.event));
         let part =
             Part::of(recorded, &versions, None, &txns.map(|(txn, _)| txn).collect()).recorded();
-        let found = super::find(&part, options, &Effort::whole(&part, options));
+        let found = find::find(&part, options, &Effort::whole(&part, options));
         if found.anomalies.iter().any(|it| it.kind != AnomalyKind::Timestamps) {
             return Some(TransactionsProof::NoOrder(events.clone()));
         }

@@ -4,17 +4,18 @@
 //! values, 20 bytes a step. They are forgotten only by [settling](super::settle).
 
 use std::num::NonZeroU64;
-use std::ops::Range;
+use std::ops::{Range, RangeBounds};
 
-use histories::{ClientId, Committed, MalformedReason, Mode, Scan, Seen, Step, Transaction, Value};
+use histories::{
+    ClientId, Committed, Key, MalformedReason, Mode, Scan, Seen, Step, Transaction, Value,
+};
 
 use crate::call::{ABSENT, NEVER, ValueId};
 use crate::intern::Interner;
 use crate::range_calls::RangeDetail;
 
-use super::lowering::{self, Scanned};
-use super::settle::Settled;
-use super::timestamps::Moment;
+use super::moment::Moment;
+use crate::verdict::Anomalous;
 
 const KEYS: u32 = 0;
 /// The key of a scan's act.
@@ -227,7 +228,7 @@ impl Recorded {
     }
 
     fn scan(&mut self, request: &Scan, pairs: &[(Vec<u8>, Vec<u8>)]) -> What {
-        let malformed = lowering::malformed(request, pairs);
+        let malformed = malformed(request, pairs);
         let pairs = pairs.iter().map(|(key, value)| {
             let key = self.key(key);
             (key, self.value(key, value))
@@ -368,5 +369,66 @@ impl Recorded {
     /// Returns true if the history has no transactions.
     pub(crate) fn is_empty(&self) -> bool {
         self.all.is_empty()
+    }
+
+    /// Returns true if no committed transaction has a timestamp.
+    pub(super) fn lacks_timestamps(&self) -> bool {
+        let mut committed = self.all.iter().filter(|txn| txn.fate == Fate::Committed);
+        committed.all(|txn| txn.start_ts.is_none() && txn.commit_ts.is_none())
+    }
+}
+
+/// A scan of a committed transaction.
+#[derive(Debug, Clone)]
+pub(super) struct Scanned {
+    pub(super) request: Scan,
+    /// The keys and values, in the order returned.
+    pub(super) pairs: Vec<(u32, ValueId)>,
+    /// The first pair that is wrong in every state of the store, and why.
+    pub(super) malformed: Option<(usize, &'static str)>,
+}
+
+/// Finds the first pair of a response that is wrong in every state of the store.
+pub(super) fn malformed(scan: &Scan, pairs: &[(Key, Value)]) -> Option<(usize, &'static str)> {
+    (0..pairs.len()).find_map(|at| {
+        let key = &pairs[at].0;
+        let previous = at.checked_sub(1).map(|previous| &pairs[previous].0);
+        let why = if !RangeBounds::<Key>::contains(&scan.bounds(), key) {
+            "outside its range"
+        } else if previous == Some(key) {
+            "twice"
+        } else if previous.is_some_and(|previous| (previous < key) == scan.reverse) {
+            "out of order"
+        } else if scan.limit > 0 && at >= scan.limit as usize {
+            "beyond its limit"
+        } else {
+            return None;
+        };
+        Some((at, why))
+    })
+}
+
+/// The transactions that were judged and forgotten.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Settled {
+    /// The timestamp before which no transaction may start any more; 0 if nothing is forgotten.
+    pub(super) cut_ts: u64,
+    /// The time before which none of unknown outcome may begin any more.
+    pub(super) quiet: u64,
+    /// The number of those that committed.
+    pub(super) committed: u64,
+    /// The greatest age of a stale read, in timestamps.
+    pub(super) age: u64,
+    /// A write skew, if there was one.
+    pub(super) allowed: Option<Anomalous>,
+    /// True if nothing more is settled. If something was forgotten before, the rest is forgotten,
+    /// too, and the history must be read again.
+    pub(super) is_over: bool,
+}
+
+impl Settled {
+    /// The moment of the cut; 0 if nothing is forgotten.
+    pub(super) fn cut(&self) -> Moment {
+        4 * self.cut_ts
     }
 }

@@ -5,8 +5,8 @@
 //! history valid; or the first read that it does not explain. That read is wrong if real time
 //! allows no other order.
 
-use super::lowering::{Access, Lowering};
 use super::recorded::{Fate, Recorded, Saw};
+use super::versions::lowering::{Access, Lowering};
 use crate::call::{ABSENT, ValueId};
 
 /// The first transaction whose read of a key differs from the serial run, and that key.

@@ -31,42 +31,20 @@
 
 use histories::Committed;
 
-use super::accesses::{Kind, Wrote};
 use super::part::Part;
-use super::recorded::{Act, Fate, Recorded, Txn, What};
-use super::skew;
-use super::timestamps::{self, Judged, LOGICAL_BITS, Moment, Right, TS_MAX};
+use super::recorded::{Act, Fate, Recorded, Settled, Txn, What};
 use super::versions::Versions;
+use super::{
+    moment::{Moment, TS_MAX},
+    skew,
+    timestamps::{self, Judged, LOGICAL_BITS, Right},
+    versions::accesses::{Kind, Wrote},
+};
 use crate::options::Options;
 use crate::verdict::{Anomalous, Timestamps, TransactionsVerdict, Validity};
 
 /// The memory of a typical scan, in steps.
 const SCAN_STEPS: usize = 8;
-
-/// The transactions that were judged and forgotten.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Settled {
-    /// The timestamp before which no transaction may start any more; 0 if nothing is forgotten.
-    cut_ts: u64,
-    /// The time before which none of unknown outcome may begin any more.
-    quiet: u64,
-    /// The number of those that committed.
-    committed: u64,
-    /// The greatest age of a stale read, in timestamps.
-    age: u64,
-    /// A write skew, if there was one.
-    allowed: Option<Anomalous>,
-    /// True if nothing more is settled. If something was forgotten before, the rest is forgotten,
-    /// too, and the history must be read again.
-    is_over: bool,
-}
-
-impl Settled {
-    /// The moment of the cut; 0 if nothing is forgotten.
-    pub(super) fn cut(&self) -> Moment {
-        4 * self.cut_ts
-    }
-}
 
 impl Txn {
     /// The timestamp of its end: of a transaction that wrote nothing that of its start.

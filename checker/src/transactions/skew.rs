@@ -9,12 +9,12 @@ use std::collections::BTreeSet;
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-use super::chains;
-use super::graph::{Edge, Graph};
-use super::order::Why;
+use super::anomaly::Anomaly;
+use super::order::chains;
+use super::order::graph::{Edge, Graph};
+use super::precedence::{Link, NONE, Version, Why};
 use super::recorded::Recorded;
-use super::versions::{NONE, Version, Versions};
-use super::{Anomaly, Link};
+use super::versions::Versions;
 use crate::verdict::AnomalyKind;
 
 /// The most circles that are returned.

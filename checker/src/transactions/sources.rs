@@ -9,11 +9,14 @@
 
 use std::collections::BTreeMap;
 
-use super::accesses::{Kind, Read};
+use super::anomaly::Anomaly;
+use super::effort::Effort;
+use super::order;
 use super::order::{Demands, Order};
+use super::precedence::{NONE, Version};
 use super::recorded::{Recorded, Saw};
-use super::versions::{NONE, Version, Versions};
-use super::{Anomaly, Effort, timestamps};
+use super::versions::Versions;
+use super::versions::accesses::{Kind, Read};
 use crate::call::{ABSENT, NEVER, ValueId};
 use crate::options::Options;
 use crate::verdict::AnomalyKind;
@@ -77,7 +80,7 @@ pub(super) fn versions(
         effort.lend(|left| left.set(left.get().saturating_sub(Effort::EDGES * steps as u64)));
         let tried = Versions::with_sources(recorded, options.real_time, &sources);
         if tried.anomalies.is_empty() {
-            match super::search(recorded, &tried, Demands::of(options), options, effort) {
+            match order::search(recorded, &tried, Demands::of(options), options, effort) {
                 Order::Found(_) => return (tried, Choice::Made),
                 Order::Forbidden(_) | Order::None(..) => {}
                 Order::OutOfSteps | Order::OutOfMemory => break,
@@ -98,7 +101,7 @@ pub(super) fn versions(
 
 /// Returns true if there are no timestamps, and real time applies to every transaction alike.
 pub(super) fn is_plain(recorded: &Recorded) -> bool {
-    timestamps::are_absent(recorded)
+    recorded.lacks_timestamps()
         && recorded.all.iter().all(|txn| txn.stale_ms.is_none() && !txn.is_latest)
 }
 

@@ -8,10 +8,10 @@
 use crate::call::NEVER;
 use crate::verdict::AnomalyKind;
 
-use super::order::Why;
+use super::anomaly::Anomaly;
+use super::precedence::{Link, NONE, Version, Why};
 use super::recorded::{Fate, Recorded, Txn};
-use super::versions::{NONE, Version, Versions};
-use super::{Anomaly, Link};
+use super::versions::Versions;
 
 /// The time from which on a transaction is known to have committed, and the read that showed it
 /// if it was not acknowledged before.

@@ -13,12 +13,16 @@
 //! from then on, and goes back to the beginning now and then, with few configurations; where many
 //! were lost that misleads.
 
-use super::configurations::{self, Configuration};
 use super::meter::Stop;
 use super::reach::Narrow;
 use super::slots::{Open, Placed};
 use super::unknown::UnknownCalls;
-use super::{Meter, Moment, States, invoke, reach, returned};
+use super::{
+    Meter,
+    configurations::{self, Configuration, States},
+    moments::{Moment, invoke, returned},
+    reach,
+};
 use crate::call::Call;
 
 /// The number of configurations that the first try continues with.

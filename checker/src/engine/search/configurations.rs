@@ -10,8 +10,8 @@ use rustc_hash::FxHasher;
 
 use super::slots::{Open, Slots};
 use super::unknown::{Spent, UnknownCalls};
-use super::{Meter, States};
-use crate::call::ValueId;
+use super::{Meter, unknown};
+use crate::call::{ABSENT, ValueId};
 
 /// The memory that a configuration needs, in bytes, besides its bits and the calls it has spent.
 const CONFIGURATION_BYTES: u64 = 64;
@@ -166,4 +166,13 @@ pub(super) fn best<const WORDS: usize>(
     ranked.sort_by_key(|(rank, cost, _)| (*rank, *cost));
     ranked.truncate(width);
     ranked.into_iter().map(|(.., one)| one).collect()
+}
+
+/// States of the register, ascending, each with the calls of unknown outcome that it may have taken
+/// to get there.
+pub(crate) type States = Vec<(ValueId, Vec<Spent>)>;
+
+/// The state in which every key begins.
+pub(crate) fn at_first() -> States {
+    vec![(ABSENT, vec![unknown::nothing()])]
 }

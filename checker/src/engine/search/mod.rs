@@ -71,28 +71,21 @@
 mod attempt;
 mod configurations;
 mod meter;
+mod moments;
 mod reach;
 mod slots;
 mod unknown;
 
-use crate::call::{ABSENT, Call, ValueId};
-use crate::engine::{Decision, KeyResult};
+use super::result::{Decision, KeyResult};
+use crate::call::Call;
 use crate::options::{Budget, OVERLAP_MAX};
 use crate::verdict::{DecidedBy, Undecided};
 use attempt::WAYS;
-use configurations::Configuration;
+pub(super) use configurations::{States, at_first};
 pub(crate) use meter::{Meter, Stop};
-use slots::{Open, is_put};
-pub(crate) use unknown::{Spent, UnknownCalls, nothing};
-
-/// States of the register, ascending, each with the calls of unknown outcome that it may have taken
-/// to get there.
-pub(crate) type States = Vec<(ValueId, Vec<Spent>)>;
-
-/// The state in which every key begins.
-pub(crate) fn at_first() -> States {
-    vec![(ABSENT, vec![unknown::nothing()])]
-}
+use moments::{Moment, invoke, moments, overlap_max, returned};
+use slots::Open;
+pub(crate) use unknown::{UnknownCalls, nothing};
 
 /// Decides one key entirely by search.
 pub(crate) fn judge(calls: &[Call], budget: &Budget) -> KeyResult {
@@ -189,76 +182,6 @@ pub(crate) fn attempt(
 
 fn too_many(overlap: usize) -> Stop {
     Stop::Budget(Undecided::Overlap(overlap as u64))
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Moment {
-    Invoke(u32),
-    Return(u32),
-}
-
-/// Invocations and returns of the calls of known outcome, in time; at the same time invocations
-/// come first, since intervals are closed.
-fn moments(calls: &[Call]) -> Vec<Moment> {
-    let mut moments: Vec<(u64, bool, u32)> = Vec::with_capacity(2 * calls.len());
-    for (index, call) in calls.iter().enumerate().filter(|(_, call)| !call.is_unknown()) {
-        moments.push((call.invoke, false, index as u32));
-        moments.push((call.finish, true, index as u32));
-    }
-    moments.sort_unstable();
-    let moment = |(_, is_return, index)| {
-        if is_return { Moment::Return(index) } else { Moment::Invoke(index) }
-    };
-    moments.into_iter().map(moment).collect()
-}
-
-/// The largest number of calls that are open at the same time.
-fn overlap_max(moments: &[Moment]) -> usize {
-    let mut open = 0;
-    let mut most = 0;
-    for moment in moments {
-        match moment {
-            Moment::Invoke(_) => open += 1,
-            Moment::Return(_) => open -= 1,
-        }
-        most = most.max(open);
-    }
-    most
-}
-
-/// Starts a call: gives it a slot, and makes it owed in every configuration in which it does not
-/// take effect at once.
-fn invoke<const WORDS: usize>(
-    open: &mut Open<WORDS>,
-    frontier: &mut [Configuration<WORDS>],
-    number: u32,
-    calls: &[Call],
-) {
-    let call = calls[number as usize];
-    let slot = open.add(number, call);
-    for one in frontier {
-        one.owed = one.owed.with_room_at(slot);
-        one.usable = one.usable.with_room_at(slot);
-        if call.step(one.state) != Some(one.state) {
-            one.owed = one.owed.with(slot);
-        }
-        if is_put(&call) {
-            one.usable = one.usable.with(slot);
-        }
-    }
-}
-
-/// Ends the call that is the first to return.
-fn returned<const WORDS: usize>(
-    open: &mut Open<WORDS>,
-    frontier: &mut [Configuration<WORDS>],
-    number: u32,
-) {
-    open.remove_first(number);
-    for one in frontier {
-        one.owed = one.owed.without_first();
-        one.usable = one.usable.without_first();
-    }
 }
 
 fn all<const WORDS: usize>(

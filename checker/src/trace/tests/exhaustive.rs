@@ -6,7 +6,12 @@ use crate::{
     call::{ABSENT, ANYTHING, Call, NEVER, NOTHING, PRESENT, UNLIKE},
     check,
     key_history::KeyHistory,
-    trace::{Blame, KeyTrace, State, facts, oracle::Work, order, refute, state},
+    trace::{
+        facts,
+        key_trace::{Blame, KeyTrace, State},
+        oracle::Work,
+        order, refute, state,
+    },
 };
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;

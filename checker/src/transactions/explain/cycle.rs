@@ -5,10 +5,10 @@
 
 use histories::jsonl::Text;
 
-use crate::transactions::order::Why;
+use crate::transactions::anomaly::Anomaly;
+use crate::transactions::precedence::{Link, Why};
 use crate::transactions::recorded::Recorded;
 use crate::transactions::versions::Versions;
-use crate::transactions::{Anomaly, Link};
 use crate::verdict::{AnomalyKind, Dependency, DependencyKind};
 
 /// The edges of an anomaly, beginning with an anti-dependency; empty if it is not a cycle.

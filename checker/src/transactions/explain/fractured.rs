@@ -5,9 +5,9 @@
 //! a cycle, so the search names none; the cycle here is the one in which the first writer commits
 //! first.
 
-use crate::transactions::order::Why;
+use crate::transactions::anomaly::Anomaly;
+use crate::transactions::precedence::{Link, Why};
 use crate::transactions::versions::Versions;
-use crate::transactions::{Anomaly, Link};
 use crate::verdict::AnomalyKind;
 
 /// The most reads of a part that are compared in pairs.

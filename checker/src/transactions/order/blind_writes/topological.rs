@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use crate::transactions::graph::Graph;
+use crate::transactions::order::graph::Graph;
 
 const NO_EDGE: u32 = u32::MAX;
 

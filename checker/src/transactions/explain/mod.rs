@@ -5,6 +5,7 @@
 
 mod culprit;
 mod cycle;
+pub(super) mod description;
 mod fractured;
 
 use std::cell::Cell;
@@ -12,15 +13,16 @@ use std::cell::Cell;
 use histories::{Key, Seen, Step};
 
 use super::absence::Deletes;
+use super::anomaly::{Anomaly, Clock};
+use super::effort::{Effort, WHOLE_MAX};
+use super::find::Found;
+use super::order::circle;
 use super::part::{Part, Taken};
 use super::recorded::Recorded;
+use super::timestamps;
 use super::versions::Versions;
-use super::{Anomaly, Clock, Effort, Found, circle, description, timestamps};
 use crate::verdict::{Anomalous, AnomalyKind};
 use culprit::Culprit;
-
-/// The most transactions of a history that is made smaller as a whole.
-pub(super) const WHOLE_MAX: usize = 300;
 
 /// Judges a part of a history: returns what was found, and the anomalies that count.
 pub(super) type Look<'a> = dyn Fn(&Recorded, &Effort) -> (Found, Vec<Anomaly>) + 'a;

@@ -9,8 +9,8 @@
 
 use crate::call::{ABSENT, ValueId};
 use crate::presence::Span;
+use crate::transactions::moment;
 use crate::transactions::recorded::{Fate, Recorded, Saw, Txn, What};
-use crate::transactions::timestamps;
 
 /// What orders the transactions.
 #[derive(Clone, Copy)]
@@ -42,7 +42,7 @@ impl Timing {
     /// The span of a transaction's start; `None` if it lacks the timestamp.
     pub(super) fn snapshot(self, txn: &Txn) -> Option<Span> {
         match self {
-            Self::Timestamps => Some(instant(timestamps::start(txn.start_ts?)?)),
+            Self::Timestamps => Some(instant(moment::start(txn.start_ts?)?)),
             Self::RealTime => Some(lifetime(txn)),
         }
     }
@@ -53,7 +53,7 @@ impl Timing {
             Self::Timestamps if txn.fate == Fate::Settled => {
                 Some(Span { from: txn.moment.saturating_sub(1), to: txn.moment })
             }
-            Self::Timestamps => Some(instant(timestamps::commit(txn.commit_ts?)?)),
+            Self::Timestamps => Some(instant(moment::commit(txn.commit_ts?)?)),
             Self::RealTime => Some(lifetime(txn)),
         }
     }

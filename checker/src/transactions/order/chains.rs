@@ -6,18 +6,19 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use super::blind_writes::{self, Chain, Solution};
+use super::blind_writes;
+use super::blind_writes::{Chain, Solution};
 use super::graph::{Edge, Graph};
-use super::order::{Why, commit, start};
-use super::recorded::{Fate, Recorded};
-use super::versions::{NONE, Version, Versions};
 use crate::call::NEVER;
+use crate::transactions::precedence::{NONE, Version, Why, commit, start};
+use crate::transactions::recorded::{Fate, Recorded};
+use crate::transactions::versions::Versions;
 
 /// The most versions of one chain whose writers are named in a refutation.
 const NAMED_MAX: usize = 1_000;
 
 /// The result of ordering the chains.
-pub(super) enum Ordered {
+pub(crate) enum Ordered {
     /// For each version the next one.
     Next(Vec<Version>),
     /// These transactions exclude every order of the chains that begin with these versions.
@@ -27,13 +28,13 @@ pub(super) enum Ordered {
 }
 
 /// The first version of each chain of blind writes, in the order of the writes.
-pub(super) fn heads(versions: &Versions) -> impl Iterator<Item = Version> {
+pub(crate) fn heads(versions: &Versions) -> impl Iterator<Item = Version> {
     let writes = 0..versions.accesses.writes.len() as Version;
     writes.filter(|it| versions.previous[*it as usize] == NONE && versions.is_there(*it))
 }
 
 /// Orders the chains. `edges` are those of an acyclic graph, and `sorted` its nodes in order.
-pub(super) fn order(
+pub(crate) fn order(
     (recorded, versions): (&Recorded, &Versions),
     (graph, sorted, edges): (Graph, Vec<u32>, &mut Vec<Edge<Why>>),
     budget: (&Cell<u64>, u64),

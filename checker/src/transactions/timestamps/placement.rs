@@ -18,11 +18,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use crate::call::{ABSENT, ValueId};
-
 use super::timeline::{Position, Timeline, just_before};
-use super::timestamps::Moment;
-use super::{Anomaly, Clock};
+use crate::call::{ABSENT, ValueId};
+use crate::transactions::anomaly::{Anomaly, Clock};
+use crate::transactions::moment::Moment;
 
 /// The search gives up after this many steps, and this many more for each floating transaction.
 const STEPS_MIN: usize = 100_000;
@@ -32,7 +31,7 @@ const RANKED_MAX: usize = 32;
 
 /// The result of the search.
 #[derive(Debug)]
-pub(super) enum Placement {
+pub(crate) enum Placement {
     /// The floating transactions that took effect, in their order.
     Found(Vec<(Position, u32)>),
     None(Anomaly),
@@ -41,7 +40,7 @@ pub(super) enum Placement {
 }
 
 /// Searches for a placement.
-pub(super) fn find(timeline: &Timeline<'_>) -> Placement {
+pub(crate) fn find(timeline: &Timeline<'_>) -> Placement {
     let mut search = Search::new(timeline);
     let mut decisions: Vec<Decision> = Vec::new();
     while let Some(decision) = search.next_wrong_read() {

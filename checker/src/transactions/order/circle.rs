@@ -5,15 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use super::Link;
 use super::graph::{Circle, Edge};
-use super::order::{Why, start};
-use super::recorded::Recorded;
-use super::versions::Versions;
+use crate::transactions::precedence::{Link, Why, start};
+use crate::transactions::recorded::Recorded;
+use crate::transactions::versions::Versions;
 use crate::verdict::AnomalyKind;
 
 /// The name of a circle.
-pub(super) fn kind(versions: &Versions, circle: &Circle<Why>) -> AnomalyKind {
+pub(crate) fn kind(versions: &Versions, circle: &Circle<Why>) -> AnomalyKind {
     let number = |is: fn(&Why) -> bool| circle.iter().filter(|edge| is(&edge.why)).count();
     // The lock is to blame only for a write that came after the start of whoever held it.
     let began = |txn: u32| circle.iter().any(|edge| edge.to == start(txn));
@@ -57,7 +56,7 @@ pub(super) fn kind(versions: &Versions, circle: &Circle<Why>) -> AnomalyKind {
 }
 
 /// A circle as reasons between transactions, without what only connects them.
-pub(super) fn links(recorded: &Recorded, circle: &Circle<Why>) -> Vec<Link> {
+pub(crate) fn links(recorded: &Recorded, circle: &Circle<Why>) -> Vec<Link> {
     let txn = |moment: u32| Some(moment / 2).filter(|txn| (*txn as usize) < recorded.all.len());
     let begin = circle.iter().position(|edge| txn(edge.from).is_some()).unwrap_or(0);
     let mut links = Vec::new();
@@ -75,7 +74,7 @@ pub(super) fn links(recorded: &Recorded, circle: &Circle<Why>) -> Vec<Link> {
 
 /// The transactions that a circle needs: those on it, those that wrote what they saw, and those
 /// that show the order of a list.
-pub(super) fn involved(
+pub(crate) fn involved(
     recorded: &Recorded,
     versions: &Versions,
     circle: &Circle<Why>,
@@ -97,7 +96,7 @@ pub(super) fn involved(
 }
 
 /// Returns the subjects of a circle's reasons: transactions, each with a key.
-pub(super) fn steps(versions: &Versions, links: &[Link]) -> BTreeSet<(u32, u32)> {
+pub(crate) fn steps(versions: &Versions, links: &[Link]) -> BTreeSet<(u32, u32)> {
     let mut steps = BTreeSet::new();
     for link in links {
         let (key, version) = match link.why {

@@ -22,7 +22,12 @@
 //!
 //! The last edges but one need the order of a key's versions. [Links](super::versions) make chains;
 //! the chain of the first version comes first. If more chains are left, which are writes that
-//! nobody read before writing, [their order](super::chains) is searched for.
+//! nobody read before writing, [their order](chains) is searched for.
+
+mod blind_writes;
+pub(super) mod chains;
+pub(super) mod circle;
+pub(super) mod graph;
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,28 +35,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::call::NEVER;
 use crate::options::Options;
 
-use super::chains::{self, Ordered};
-use super::circle::involved;
-use super::graph::{Circle, Edge, Graph};
-use super::lowering::Via;
 use super::recorded::{Fate, Recorded};
-use super::versions::{NONE, Version, Versions};
-
-/// The reason for an edge.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Why {
-    Own,
-    /// A way between moments that have a clock.
-    Clock,
-    RealTime,
-    Timestamp,
-    /// The index of a read.
-    Saw(u32),
-    /// The index of a read.
-    Missed(u32),
-    /// A version that was replaced.
-    Replaced(Version),
-}
+use super::versions::Versions;
+use super::{
+    effort::{Effort, WHOLE_MAX},
+    precedence::{NONE, Version, Why, commit, start},
+    versions::lowering::Via,
+};
+use chains::Ordered;
+use circle::involved;
+use graph::{Circle, Edge, Graph};
 
 /// The most circles that are returned.
 const CIRCLES_MAX: usize = 16;
@@ -98,16 +91,6 @@ pub(super) enum Order {
     OutOfSteps,
     /// The budget's memory was used up.
     OutOfMemory,
-}
-
-/// The moment of a transaction's start.
-pub(super) fn start(txn: u32) -> u32 {
-    2 * txn
-}
-
-/// The moment of a transaction's commit.
-pub(super) fn commit(txn: u32) -> u32 {
-    2 * txn + 1
 }
 
 /// Looks for an order. `budget` is the number of edges that may be followed; what is left of it
@@ -476,4 +459,25 @@ pub(super) fn certain_of(
         next[last as usize] = after;
     }
     next
+}
+
+/// Searches for an order. Real time confines the search, so an order that respects it is looked for
+/// first even if the user does not demand that.
+pub(super) fn search(
+    recorded: &Recorded,
+    versions: &Versions,
+    demands: Demands,
+    options: &Options,
+    effort: &Effort,
+) -> Order {
+    let bytes_max = options.budget.bytes;
+    let find_with =
+        |demands| effort.lend(|steps| find(recorded, versions, demands, (steps, bytes_max)));
+    if !options.real_time
+        && recorded.all.len() > WHOLE_MAX
+        && let found @ Order::Found(_) = find_with(Demands { real_time: true, ..demands })
+    {
+        return found;
+    }
+    find_with(demands)
 }

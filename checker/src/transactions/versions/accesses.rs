@@ -9,40 +9,39 @@
 //! until it commits. So what it saw is the state right before its commit. An optimistic one commits
 //! only if nobody wrote its keys since its start, so both states are the same.
 
-use crate::call::{ABSENT, ValueId};
-use crate::verdict::AnomalyKind;
-
-use super::Anomaly;
 use super::lowering::{Access, Lowering, Via};
-use super::recorded::{Act, Fate, Recorded, Saw, Txn, What};
+use crate::call::{ABSENT, ValueId};
+use crate::transactions::anomaly::Anomaly;
+use crate::transactions::recorded::{Act, Fate, Recorded, Saw, Txn, What};
+use crate::verdict::AnomalyKind;
 
 /// A write of a key, the last one of its transaction.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Write {
-    pub(super) txn: u32,
-    pub(super) key: u32,
+pub(crate) struct Write {
+    pub(crate) txn: u32,
+    pub(crate) key: u32,
     /// The value that is there afterwards; of a list the last element.
-    pub(super) last: ValueId,
+    pub(crate) last: ValueId,
     /// The index in [`Accesses::appended`] behind the values that it appended.
     appended_end: u32,
 }
 
 /// A read of what others wrote.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Read {
-    pub(super) txn: u32,
-    pub(super) key: u32,
-    pub(super) saw: Saw,
+pub(crate) struct Read {
+    pub(crate) txn: u32,
+    pub(crate) key: u32,
+    pub(crate) saw: Saw,
     /// True if it saw the state at its commit, false if that at its start.
-    pub(super) at_commit: bool,
+    pub(crate) at_commit: bool,
     /// True if nobody may write the key before the transaction commits.
-    pub(super) holds: bool,
-    pub(super) via: Via,
+    pub(crate) holds: bool,
+    pub(crate) via: Via,
 }
 
 /// The writer of a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Wrote {
+pub(crate) enum Wrote {
     Nobody,
     /// Only a transaction that failed.
     Failed(u32),
@@ -54,29 +53,29 @@ pub(super) enum Wrote {
 
 /// All reads and writes of a history.
 #[derive(Debug, Default)]
-pub(super) struct Accesses {
+pub(crate) struct Accesses {
     /// The writes, in the order of their transactions and then of their keys.
-    pub(super) writes: Vec<Write>,
+    pub(crate) writes: Vec<Write>,
     /// For each transaction the index behind its last write.
     write_ends: Vec<u32>,
     /// The reads, in the same order. An optimistic lock is a read whose result is not known.
-    pub(super) reads: Vec<Read>,
+    pub(crate) reads: Vec<Read>,
     /// Each key with a committed transaction that locked it and did not write it.
-    pub(super) locks: Vec<(u32, u32)>,
-    pub(super) appended: Vec<ValueId>,
+    pub(crate) locks: Vec<(u32, u32)>,
+    pub(crate) appended: Vec<ValueId>,
     /// For each value its writer.
-    pub(super) wrote: Vec<Wrote>,
+    pub(crate) wrote: Vec<Wrote>,
     /// For each key: true if something was removed, so that absence has no single writer.
-    pub(super) deleted: Vec<bool>,
+    pub(crate) deleted: Vec<bool>,
     /// For each key its kind.
-    pub(super) kinds: Vec<Kind>,
-    pub(super) anomalies: Vec<Anomaly>,
-    pub(super) lowering: Lowering,
+    pub(crate) kinds: Vec<Kind>,
+    pub(crate) anomalies: Vec<Anomaly>,
+    pub(crate) lowering: Lowering,
 }
 
 /// The content of a key.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     #[default]
     Unsaid,
     Value,
@@ -95,7 +94,7 @@ enum Own {
 }
 
 impl Accesses {
-    pub(super) fn of(recorded: &Recorded, real_time: bool) -> Self {
+    pub(crate) fn of(recorded: &Recorded, real_time: bool) -> Self {
         let keys = recorded.key_count as usize;
         let mut accesses = Self {
             wrote: vec![Wrote::Nobody; recorded.value_count as usize + 1],
@@ -124,7 +123,7 @@ impl Accesses {
     }
 
     /// The write of a key by a transaction.
-    pub(super) fn write_of(&self, txn: u32, key: u32) -> Option<u32> {
+    pub(crate) fn write_of(&self, txn: u32, key: u32) -> Option<u32> {
         let range = self.writes_of(txn);
         let writes = &self.writes[range.start as usize..range.end as usize];
         let found = writes.binary_search_by_key(&key, |write| write.key).ok()?;
@@ -132,13 +131,13 @@ impl Accesses {
     }
 
     /// The indexes of a transaction's writes.
-    pub(super) fn writes_of(&self, txn: u32) -> std::ops::Range<u32> {
+    pub(crate) fn writes_of(&self, txn: u32) -> std::ops::Range<u32> {
         let start = txn.checked_sub(1).map_or(0, |before| self.write_ends[before as usize]);
         start..self.write_ends[txn as usize]
     }
 
     /// The transaction that wrote a value, if it is one.
-    pub(super) fn writer(&self, value: ValueId) -> Option<u32> {
+    pub(crate) fn writer(&self, value: ValueId) -> Option<u32> {
         match self.wrote[value as usize] {
             Wrote::Write(write) => Some(self.writes[write as usize].txn),
             Wrote::Failed(txn) => Some(txn),
@@ -147,7 +146,7 @@ impl Accesses {
     }
 
     /// The values that a write appended.
-    pub(super) fn appended(&self, write: u32) -> &[ValueId] {
+    pub(crate) fn appended(&self, write: u32) -> &[ValueId] {
         let end = |write: u32| self.writes[write as usize].appended_end as usize;
         &self.appended[write.checked_sub(1).map_or(0, end)..end(write)]
     }

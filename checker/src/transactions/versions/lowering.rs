@@ -13,15 +13,14 @@
 //! missed may appear later in the history. If they cover many more keys than they return, only the
 //! [decisive](super::gaps) reads of absence remain.
 
-use std::ops::{Range, RangeBounds};
+use std::ops::Range;
 
-use histories::{Key, Scan, Value};
-
-use crate::call::{ABSENT, ValueId};
-use crate::range_calls::RangeDetail;
+use histories::Scan;
 
 use super::gaps;
-use super::recorded::{Fate, Recorded, Saw, What};
+use crate::call::{ABSENT, ValueId};
+use crate::range_calls::RangeDetail;
+use crate::transactions::recorded::{Fate, Recorded, Saw, Scanned, What};
 
 /// With [`RangeDetail::Bounded`], the keys that all scans together may cover and still read each:
 /// a fixed number, and one for each step and returned pair.
@@ -30,7 +29,7 @@ const COVERED_PER_STEP: usize = 4;
 
 /// An access to one key.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Access {
+pub(crate) enum Access {
     Read { saw: Saw, locked: bool, via: Via },
     Write(ValueId),
     Append(ValueId),
@@ -39,7 +38,7 @@ pub(super) enum Access {
 
 /// The step that a read comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Via {
+pub(crate) enum Via {
     Get,
     Scan,
     Insert,
@@ -47,39 +46,9 @@ pub(super) enum Via {
     Lock,
 }
 
-/// A scan of a committed transaction.
-#[derive(Debug, Clone)]
-pub(super) struct Scanned {
-    pub(super) request: Scan,
-    /// The keys and values, in the order returned.
-    pub(super) pairs: Vec<(u32, ValueId)>,
-    /// The first pair that is wrong in every state of the store, and why.
-    pub(super) malformed: Option<(usize, &'static str)>,
-}
-
-/// Finds the first pair of a response that is wrong in every state of the store.
-pub(super) fn malformed(scan: &Scan, pairs: &[(Key, Value)]) -> Option<(usize, &'static str)> {
-    (0..pairs.len()).find_map(|at| {
-        let key = &pairs[at].0;
-        let previous = at.checked_sub(1).map(|previous| &pairs[previous].0);
-        let why = if !RangeBounds::<Key>::contains(&scan.bounds(), key) {
-            "outside its range"
-        } else if previous == Some(key) {
-            "twice"
-        } else if previous.is_some_and(|previous| (previous < key) == scan.reverse) {
-            "out of order"
-        } else if scan.limit > 0 && at >= scan.limit as usize {
-            "beyond its limit"
-        } else {
-            return None;
-        };
-        Some((at, why))
-    })
-}
-
 /// Lowers the transactions of one history.
 #[derive(Debug, Default)]
-pub(super) struct Lowering {
+pub(crate) struct Lowering {
     /// All keys in the order of their bytes; none if there are no scans.
     keys: Vec<u32>,
     /// The place of each key in that order.
@@ -91,7 +60,7 @@ pub(super) struct Lowering {
 
 impl Lowering {
     /// `real_time` is true if every order must respect it.
-    pub(super) fn of(recorded: &Recorded, real_time: bool) -> Self {
+    pub(crate) fn of(recorded: &Recorded, real_time: bool) -> Self {
         let count = if recorded.scans.is_empty() { 0 } else { recorded.key_count };
         let mut keys: Vec<u32> = (0..count).collect();
         keys.sort_unstable_by_key(|key| recorded.key_bytes(*key));
@@ -116,7 +85,7 @@ impl Lowering {
     }
 
     /// Replaces `accesses` with those of a transaction, each with its key.
-    pub(super) fn lower(&self, recorded: &Recorded, txn: usize, accesses: &mut Vec<(u32, Access)>) {
+    pub(crate) fn lower(&self, recorded: &Recorded, txn: usize, accesses: &mut Vec<(u32, Access)>) {
         accesses.clear();
         let acts = recorded.acts(txn);
         // The conditions of a transaction of unknown outcome are as unknown as its reads.
@@ -148,7 +117,7 @@ impl Lowering {
     }
 
     /// The values that a scan saw, with their keys, in its order; nothing if it is malformed.
-    pub(super) fn reads(&self, recorded: &Recorded, number: u32) -> Vec<(u32, ValueId)> {
+    pub(crate) fn reads(&self, recorded: &Recorded, number: u32) -> Vec<(u32, ValueId)> {
         let scan = &recorded.scans[number as usize];
         if scan.malformed.is_some() {
             return Vec::new();

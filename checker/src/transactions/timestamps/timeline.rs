@@ -5,53 +5,53 @@
 //! timestamp and are left to [`placement`](super::placement): writers of unknown outcome, and reads
 //! at the maximum timestamp.
 
+use super::acknowledged::Acknowledged;
 use crate::call::{ABSENT, ValueId};
-
-use super::accesses::Accesses;
-use super::recorded::{Fate, Recorded, Saw};
-use super::timestamps::{Acknowledged, Moment};
-use super::{Anomaly, Clock};
+use crate::transactions::anomaly::{Anomaly, Clock};
+use crate::transactions::moment::Moment;
+use crate::transactions::recorded::{Fate, Recorded, Saw};
+use crate::transactions::versions::accesses::Accesses;
 
 /// A moment, and a rank among everything that follows its facts. Writers have odd ranks, readers
 /// even ones.
-pub(super) type Position = (Moment, u32);
+pub(crate) type Position = (Moment, u32);
 const LAST: Position = (Moment::MAX, u32::MAX);
 
 /// The last position before a moment.
-pub(super) fn just_before(moment: Moment) -> Position {
+pub(crate) fn just_before(moment: Moment) -> Position {
     (moment.saturating_sub(1), u32::MAX)
 }
 
 /// A read or a write at a known moment. Either way the key has this value afterwards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Fact {
-    pub(super) at: Moment,
-    pub(super) is_write: bool,
-    pub(super) txn: u32,
-    pub(super) value: ValueId,
+pub(crate) struct Fact {
+    pub(crate) at: Moment,
+    pub(crate) is_write: bool,
+    pub(crate) txn: u32,
+    pub(crate) value: ValueId,
 }
 
 /// A transaction without a timestamp.
 #[derive(Debug)]
-pub(super) struct Floating {
-    pub(super) txn: u32,
+pub(crate) struct Floating {
+    pub(crate) txn: u32,
     /// True for a read at the maximum timestamp; false for a writer, which need not have committed.
-    pub(super) is_read: bool,
+    pub(crate) is_read: bool,
     /// The keys and values that it wrote or read.
-    pub(super) values: Vec<(u32, ValueId)>,
-    pub(super) earliest: Position,
-    pub(super) latest: Position,
+    pub(crate) values: Vec<(u32, ValueId)>,
+    pub(crate) earliest: Position,
+    pub(crate) latest: Position,
     /// The transactions that show these bounds.
-    pub(super) witnesses: Vec<u32>,
+    pub(crate) witnesses: Vec<u32>,
     /// The floating transactions on its key that began after this read had returned.
-    pub(super) followers: Vec<u32>,
+    pub(crate) followers: Vec<u32>,
 }
 
 /// The history of one key.
 #[derive(Debug, Default, Clone)]
-pub(super) struct Line {
+pub(crate) struct Line {
     /// In the order of their moments.
-    pub(super) facts: Vec<Fact>,
+    pub(crate) facts: Vec<Fact>,
     /// The value and index of each fact, sorted.
     by_value: Vec<(ValueId, u32)>,
     /// The begin and end of each interval in which only its holder may write the key, by begin. An
@@ -63,34 +63,34 @@ pub(super) struct Line {
 
 /// The history of all keys.
 #[derive(Debug)]
-pub(super) struct Timeline<'a> {
+pub(crate) struct Timeline<'a> {
     accesses: &'a Accesses,
-    pub(super) lines: Vec<Line>,
-    pub(super) floating: Vec<Floating>,
+    pub(crate) lines: Vec<Line>,
+    pub(crate) floating: Vec<Floating>,
     /// The answers that no placement of the floating transactions explains.
-    pub(super) violations: Vec<Anomaly>,
+    pub(crate) violations: Vec<Anomaly>,
 }
 
 impl Line {
     /// The number of facts at or before a position.
-    pub(super) fn facts_until(&self, position: Position) -> usize {
+    pub(crate) fn facts_until(&self, position: Position) -> usize {
         self.facts.partition_point(|fact| fact.at <= position.0)
     }
 
     /// The value after this many facts, if no floating writer follows them.
-    pub(super) fn value_after(&self, facts: usize) -> ValueId {
+    pub(crate) fn value_after(&self, facts: usize) -> ValueId {
         self.facts[..facts].last().map_or(ABSENT, |fact| fact.value)
     }
 
     /// The first fact from this index on that has a value.
-    pub(super) fn next_with(&self, value: ValueId, from: usize) -> Option<&Fact> {
+    pub(crate) fn next_with(&self, value: ValueId, from: usize) -> Option<&Fact> {
         let next = self.by_value.partition_point(|it| *it < (value, from as u32));
         let (_, fact) = self.by_value.get(next).filter(|it| it.0 == value)?;
         Some(&self.facts[*fact as usize])
     }
 
     /// The end and the holder of an interval that excludes a write at this position.
-    pub(super) fn hold_at(&self, (moment, _): Position) -> Option<(Moment, u32)> {
+    pub(crate) fn hold_at(&self, (moment, _): Position) -> Option<(Moment, u32)> {
         let begun = self.holds.partition_point(|(begin, ..)| *begin <= moment);
         let (_, end, holder) = *self.holds[..begun].last()?;
         (moment < end).then_some((end, holder))
@@ -98,7 +98,7 @@ impl Line {
 
     /// The floating writers of a value, the oldest first: those that may come at or before a
     /// position, and those that cannot.
-    pub(super) fn writers(&self, value: ValueId, by: Position) -> [&[(ValueId, Position, u32)]; 2] {
+    pub(crate) fn writers(&self, value: ValueId, by: Position) -> [&[(ValueId, Position, u32)]; 2] {
         let rest = &self.writers[self.writers.partition_point(|it| it.0 < value)..];
         let all = &rest[..rest.partition_point(|it| it.0 == value)];
         all.split_at(all.partition_point(|it| it.1 <= by)).into()
@@ -108,7 +108,7 @@ impl Line {
 impl<'a> Timeline<'a> {
     /// Lays out a history. `acknowledged` is `None` if real time does not count. Returns `None` if a
     /// key is locked and written at one timestamp, so that the order of the two is open.
-    pub(super) fn of(
+    pub(crate) fn of(
         (recorded, accesses): (&Recorded, &'a Accesses),
         (starts, commits): (&[Moment], &[Moment]),
         acknowledged: Option<&Acknowledged>,
@@ -177,12 +177,12 @@ impl<'a> Timeline<'a> {
     }
 
     /// The transactions that show a fact: its own, and the writer of its value.
-    pub(super) fn showing(&self, fact: &Fact) -> impl Iterator<Item = u32> + use<> {
+    pub(crate) fn showing(&self, fact: &Fact) -> impl Iterator<Item = u32> + use<> {
         std::iter::once(fact.txn).chain(self.writer(fact.value))
     }
 
     /// The only transaction that wrote a value.
-    pub(super) fn writer(&self, value: ValueId) -> Option<u32> {
+    pub(crate) fn writer(&self, value: ValueId) -> Option<u32> {
         self.accesses.writer(value)
     }
 

@@ -11,20 +11,19 @@
 //! if somebody saw one of its writes. If nobody did, it is left out: without it every other answer
 //! is as right as with it, for nobody saw it, and one writer less is in the way.
 
+pub(super) mod accesses;
+mod gaps;
+pub(super) mod lowering;
+
 use std::collections::BTreeMap;
 
 use crate::call::{ABSENT, ValueId};
 use crate::verdict::AnomalyKind;
 
-use super::Anomaly;
-use super::accesses::{Accesses, Kind, Read, Wrote};
+use super::anomaly::Anomaly;
+use super::precedence::{NONE, Version};
 use super::recorded::{Fate, Recorded, Saw, Txn};
-
-/// A version: the index of a write, or a number behind all writes for the first version of a key,
-/// in which the key is absent.
-pub(super) type Version = u32;
-/// No version.
-pub(super) const NONE: Version = u32::MAX;
+use accesses::{Accesses, Kind, Read, Wrote};
 
 /// The versions of all keys.
 #[derive(Debug, Default)]

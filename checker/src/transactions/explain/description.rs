@@ -4,19 +4,22 @@
 //! [`Counterexample`]. Its transactions are called T1, T2 … in the order in which they began.
 
 use histories::jsonl::Text;
-use histories::{Scan, Seen, Step, import::number_in_file};
+use histories::{Scan, Seen, Step, number_in_file};
 
-use super::accesses::Read;
-use super::lowering::Via;
-use super::order::Why;
-use super::part::{Part, TakenStep};
-use super::recorded::{Fate, Recorded, Saw};
-use super::versions::{NONE, Version};
-use super::{Anomaly, Clock, Found, Link};
 use crate::call::{ABSENT, NEVER, ValueId};
-use crate::lanes::{self, Drawn};
 use crate::padding::{unpadded, with_tag_apart};
 use crate::verdict::{AnomalyKind, Counterexample};
+use crate::{
+    lanes::{self, Drawn},
+    transactions::{
+        anomaly::{Anomaly, Clock},
+        find::Found,
+        part::{Part, TakenStep},
+        precedence::{Link, NONE, Version, Why},
+        recorded::{Fate, Recorded, Saw},
+        versions::{accesses::Read, lowering::Via},
+    },
+};
 
 /// The most elements of a list, or reads of an anomaly, that are shown.
 const SHOWN_MAX: usize = 8;
@@ -173,7 +176,7 @@ fn list_seen(step: &TakenStep) -> Option<String> {
 }
 
 /// The transaction that observed an anomaly, if its form names one.
-pub(super) fn observer(anomaly: &Anomaly) -> Option<u32> {
+pub(crate) fn observer(anomaly: &Anomaly) -> Option<u32> {
     if anomaly.circle.is_empty() {
         return anomaly.txns.first().copied().filter(|_| anomaly.kind != AnomalyKind::NoOrder);
     }
@@ -191,7 +194,7 @@ fn reader(link: &Link) -> Option<u32> {
 }
 
 /// A sentence on an anomaly of a whole part. It begins with the marked transaction if it can.
-pub(super) fn sentence(
+pub(crate) fn sentence(
     (part, recorded): (&Part, &Recorded),
     found: &Found,
     anomaly: &Anomaly,
@@ -245,7 +248,7 @@ pub(super) fn sentence(
 }
 
 /// A sentence on two reads of one transaction, each of which saw another writer of both keys.
-pub(super) fn fractured(
+pub(crate) fn fractured(
     (part, recorded): (&Part, &Recorded),
     found: &Found,
     reads: [u32; 2],

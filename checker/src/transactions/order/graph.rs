@@ -8,28 +8,28 @@ use std::collections::{BinaryHeap, VecDeque};
 
 /// An edge, and the reason for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Edge<W> {
-    pub(super) from: u32,
-    pub(super) to: u32,
-    pub(super) why: W,
+pub(crate) struct Edge<W> {
+    pub(crate) from: u32,
+    pub(crate) to: u32,
+    pub(crate) why: W,
 }
 
 /// The moments to which the edges of each moment lead.
 #[derive(Debug)]
-pub(super) struct Graph {
+pub(crate) struct Graph {
     targets: Vec<u32>,
     /// For each moment the index of its first target; one more at the end.
     starts: Vec<u32>,
 }
 
 /// A circle of edges; each leads to where the next one begins.
-pub(super) type Circle<W> = Vec<Edge<W>>;
+pub(crate) type Circle<W> = Vec<Edge<W>>;
 
 /// The most moments of a knot from which a shortest circle is looked for.
 const TRIED_MAX: usize = 64;
 
 impl Graph {
-    pub(super) fn new<W>(moments: usize, edges: &[Edge<W>]) -> Self {
+    pub(crate) fn new<W>(moments: usize, edges: &[Edge<W>]) -> Self {
         let mut starts = vec![0_u32; moments + 1];
         for edge in edges {
             starts[edge.from as usize + 1] += 1;
@@ -54,7 +54,7 @@ impl Graph {
         self.starts[moment as usize] as usize..self.starts[moment as usize + 1] as usize
     }
 
-    pub(super) fn from(&self, moment: u32) -> &[u32] {
+    pub(crate) fn from(&self, moment: u32) -> &[u32] {
         &self.targets[self.range(moment)]
     }
 
@@ -69,7 +69,7 @@ impl Graph {
 
     /// For each moment its place in an order that obeys all edges, small hints first; or the
     /// moments that have no place, because they are on a circle or behind one.
-    pub(super) fn order(&self, hint: impl Fn(u32) -> u64) -> Result<Vec<u32>, Vec<bool>> {
+    pub(crate) fn order(&self, hint: impl Fn(u32) -> u64) -> Result<Vec<u32>, Vec<bool>> {
         let mut waits = self.waits();
         let free = (0..).zip(&waits).filter(|(_, waits)| **waits == 0);
         let mut free: BinaryHeap<_> =
@@ -93,7 +93,7 @@ impl Graph {
     }
 
     /// The moments in some order that obeys all edges; or those that have no place.
-    pub(super) fn sorted(&self) -> Result<Vec<u32>, Vec<bool>> {
+    pub(crate) fn sorted(&self) -> Result<Vec<u32>, Vec<bool>> {
         let mut waits = self.waits();
         let mut free: Vec<u32> =
             (0..self.moments() as u32).filter(|it| waits[*it as usize] == 0).collect();
@@ -118,7 +118,7 @@ impl Graph {
     /// followed to find them. `edges` are those of the graph, `left` the moments without a place,
     /// `length` is what an edge counts. In a large knot the search covers only circles through some
     /// moments, those with the smallest `rank`.
-    pub(super) fn circles<W: Copy>(
+    pub(crate) fn circles<W: Copy>(
         &self,
         edges: &[Edge<W>],
         left: &[bool],

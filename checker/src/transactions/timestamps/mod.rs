@@ -20,14 +20,21 @@
 //! so histories with deletes, repeated values or reads at the maximum timestamp go to
 //! [`placement`] first.
 
-use crate::call::NEVER;
+pub(super) mod acknowledged;
+mod placement;
+mod timeline;
 
-use super::accesses::Kind;
-use super::placement::{self, Placement};
 use super::recorded::{Fate, Recorded, Saw, Txn};
-use super::timeline::{Position, Timeline};
-use super::versions::{NONE, Version, Versions};
-use super::{Anomaly, Clock};
+use super::versions::Versions;
+use super::{
+    anomaly::{Anomaly, Clock},
+    moment::{Moment, TS_MAX},
+    precedence::{NONE, Version},
+    versions::accesses::Kind,
+};
+use acknowledged::{Acknowledged, before, is_acknowledged, latest};
+use placement::Placement;
+use timeline::{Position, Timeline};
 
 /// The judgement of the timestamps.
 #[derive(Debug)]
@@ -53,10 +60,6 @@ pub(super) struct Right {
     pub(super) is_chosen: bool,
 }
 
-/// A moment: four for each timestamp. A commit comes first, then a guessed one, then a start, then
-/// a guessed one again.
-pub(super) type Moment = u64;
-pub(super) const TS_MAX: u64 = u64::MAX >> 3;
 /// The bits of PD's timestamps below their milliseconds.
 pub(super) const LOGICAL_BITS: u32 = 18;
 
@@ -77,7 +80,7 @@ const UNKNOWN: Moment = Moment::MAX;
 
 /// Judges the timestamps of a history without other anomalies.
 pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -> Judged {
-    if are_absent(recorded) {
+    if recorded.lacks_timestamps() {
         return Judged::Absent;
     }
     let mut judged = Judged::Unclear;
@@ -102,12 +105,6 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
         violations = differing_snapshots(recorded, versions);
     }
     if violations.is_empty() { judged } else { Judged::Violated(violations) }
-}
-
-/// Returns true if no transaction has a timestamp.
-pub(super) fn are_absent(recorded: &Recorded) -> bool {
-    let mut committed = recorded.all.iter().filter(|txn| txn.fate == Fate::Committed);
-    committed.all(|txn| txn.start_ts.is_none() && txn.commit_ts.is_none())
 }
 
 /// Returns true if the timestamps show that each transaction started after its client's previous
@@ -190,31 +187,6 @@ impl Right {
             }
         }
         Self { next, commits, is_chosen: true }
-    }
-}
-
-/// The moment of a start timestamp; `None` if it is too large to be one.
-pub(super) fn start(ts: u64) -> Option<Moment> {
-    commit(ts).map(|moment| moment + 2)
-}
-
-/// The moment of a commit timestamp; `None` if it is too large to be one.
-pub(super) fn commit(ts: u64) -> Option<Moment> {
-    (ts < TS_MAX).then(|| 4 * ts)
-}
-
-/// The newest moment that had been acknowledged at each time.
-pub(super) struct Acknowledged(Vec<(u64, Moment, u32)>);
-
-impl Acknowledged {
-    pub(super) fn of(recorded: &Recorded) -> Self {
-        let end = |txn: &Txn| txn.commit_ts.and_then(commit).or_else(|| start(txn.start_ts?));
-        Self(latest(recorded, |_, txn| end(txn)))
-    }
-
-    /// The newest moment that was acknowledged before a transaction began, and whose it is.
-    pub(super) fn before(&self, txn: &Txn) -> Option<(Moment, u32)> {
-        before(&self.0, txn)
     }
 }
 
@@ -301,37 +273,6 @@ fn too_old(recorded: &Recorded) -> Vec<Anomaly> {
     violations.map(|both| Anomaly::of_clock(Clock::Acknowledged, None, both)).collect()
 }
 
-/// Returns true if a transaction is known to have committed, even if it is judged later. A read
-/// at the maximum timestamp has no place in the order of all keys.
-fn is_acknowledged(txn: &Txn) -> bool {
-    matches!(txn.fate, Fate::Committed | Fate::Later) && !txn.is_latest
-}
-
-/// The ends of acknowledged transactions in their order, each with the latest moment up to then and
-/// whose it is.
-fn latest(
-    recorded: &Recorded,
-    moment: impl Fn(u32, &Txn) -> Option<u64>,
-) -> Vec<(u64, Moment, u32)> {
-    let ends = (0..).zip(&recorded.all).filter(|(_, txn)| is_acknowledged(txn));
-    let ends = ends.filter(|(_, txn)| txn.finish != NEVER);
-    let mut ends: Vec<(u64, Moment, u32)> =
-        ends.filter_map(|(number, txn)| Some((txn.finish, moment(number, txn)?, number))).collect();
-    ends.sort_unstable();
-    let mut latest = (0, 0);
-    for (_, moment, txn) in &mut ends {
-        latest = latest.max((*moment, *txn));
-        (*moment, *txn) = latest;
-    }
-    ends
-}
-
-/// The latest moment that was acknowledged before a transaction began, and whose it is.
-fn before(acknowledged: &[(u64, Moment, u32)], txn: &Txn) -> Option<(Moment, u32)> {
-    let before = acknowledged.partition_point(|(end, ..)| *end < txn.invoke).checked_sub(1)?;
-    Some((acknowledged[before].1, acknowledged[before].2))
-}
-
 /// Commits of one key with one timestamp.
 fn committed_twice(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
     let commit = |txn: u32| recorded.all[txn as usize].commit_ts;
@@ -407,7 +348,7 @@ impl<'a> Times<'a> {
         if guessed.is_empty() {
             return;
         }
-        let view = |read: &super::accesses::Read| {
+        let view = |read: &crate::transactions::versions::accesses::Read| {
             if read.at_commit {
                 self.commits[read.txn as usize]
             } else {

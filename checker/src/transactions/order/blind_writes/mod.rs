@@ -26,20 +26,20 @@ use topological::Topological;
 /// Consecutive versions of a key, as nodes of the graph. Chain A precedes chain B if A's `commit`
 /// precedes B's `start`, and A's `readers` precedes B's `visible`.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Chain {
+pub(crate) struct Chain {
     /// The first writer's `start` and `visible`; `None` for the chain of the key's initial state,
     /// which precedes all others.
-    pub(super) head: Option<(u32, u32)>,
+    pub(crate) head: Option<(u32, u32)>,
     /// The commit of the last writer.
-    pub(super) commit: Option<u32>,
+    pub(crate) commit: Option<u32>,
     /// A node after all reads of the last version.
-    pub(super) readers: Option<u32>,
+    pub(crate) readers: Option<u32>,
     /// The estimated time of the first commit.
-    pub(super) estimate: u64,
+    pub(crate) estimate: u64,
 }
 
 /// The result of the search. Chains are named by their index.
-pub(super) enum Solution {
+pub(crate) enum Solution {
     /// All chains in their order, key by key.
     Order(Vec<u32>),
     /// The nodes and the chains of the cycles that exclude every order.
@@ -56,7 +56,7 @@ fn edges(earlier: Chain, later: Chain) -> impl Iterator<Item = (u32, u32)> {
 
 /// Searches for an order. `chains` are grouped by key, each group beginning with the chain of the
 /// initial state, and `positions` is a topological order of `graph`.
-pub(super) fn solve(
+pub(crate) fn solve(
     graph: Graph,
     positions: Vec<u32>,
     chains: &[Chain],

@@ -23,12 +23,11 @@ mod changes;
 use std::iter::successors;
 use std::ops::Range;
 
-use super::recorded::{Fate, Recorded, What};
-use super::timestamps;
 use crate::call::{ABSENT, Call, NEVER, NOTHING};
 use crate::presence::Span;
 use crate::range::runs_without;
 use crate::range_calls::Covering;
+use crate::transactions::recorded::{Fate, Recorded, What};
 use changes::{Changes, Timing};
 
 /// A scan of a committed transaction.
@@ -42,13 +41,13 @@ struct Gaps {
 /// Returns the places of the selected keys for each scan, or `None` if neither timestamps nor real
 /// time order them. `places` has the place of each key in the order of all, and `covered` those of
 /// each scan.
-pub(super) fn decisive(
+pub(crate) fn decisive(
     recorded: &Recorded,
     places: &[u32],
     covered: &[Range<usize>],
     real_time: bool,
 ) -> Option<Vec<Vec<u32>>> {
-    let timing = match (timestamps::are_absent(recorded), real_time) {
+    let timing = match (recorded.lacks_timestamps(), real_time) {
         (false, _) => Timing::Timestamps,
         (true, true) => Timing::RealTime,
         (true, false) => return None,
