@@ -2,10 +2,12 @@
 
 use crate::{
     Explanation, Happening, attribution,
-    blame::{Blame, Ground, either},
-    circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight},
-    conclusion::{Conclusion, NO_EVENT},
-    contrast::{Difference, Tally},
+    causes::{
+        blame::{Blame, Ground, either},
+        circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight},
+        conclusion::{Conclusion, NO_EVENT},
+        contrast::{Difference, Tally},
+    },
     scene::{Request, SECOND_NS, Scene, Sighting},
     timeline::{Event, Kind, Role},
     words::moment,

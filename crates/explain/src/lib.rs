@@ -3,54 +3,38 @@
 //!
 //! [`explain`] is a pure function of a [`Case`], and every output renders its result. A case has no
 //! plan and no header, so nothing here can know which defect was switched on.
-
-mod antecedents;
 mod attribution;
-mod blame;
 pub mod bug;
 mod case;
-mod checksum;
-mod circumstance;
-mod component;
-mod conclusion;
-mod contrast;
-mod copies;
-mod crash;
-mod divergence;
+mod causes;
 mod evidence;
-mod example;
 mod explanation;
-mod feed;
-mod key_events;
-mod loss;
-mod majority;
-mod naming;
 mod other_checks;
-mod protocol;
-mod replication;
 mod responses;
 mod scene;
 mod spans;
-mod stall;
 mod symptom;
 pub mod timeline;
 mod transactions;
-mod trigger;
-mod trouble;
 pub mod words;
 
-pub use case::Case;
-pub use component::Component;
-pub(crate) use example::label;
-pub use explanation::{Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step};
-
-pub use protocol::{
-    BrokenRule, Further, KeyRequests, ListedRequest, Protocol, Timestamp, Timestamps,
-    WrongTransaction,
+pub use case::{
+    Case,
+    request_record::RequestRecord,
+    transaction_log::TransactionLog,
+    trouble::{Awaited, Evidence, Exit, FeedEvidence, Served, ServedRequest, Stall, Trouble},
 };
-pub use transactions::{RequestRecord, TransactionLog};
-pub use trigger::Trigger;
-pub use trouble::{Awaited, Evidence, Exit, FeedEvidence, Served, ServedRequest, Stall, Trouble};
+pub use explanation::{
+    Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step,
+    component::Component,
+    protocol::{
+        BrokenRule, Further, KeyRequests, ListedRequest, Protocol, Timestamp, Timestamps,
+        WrongTransaction,
+    },
+    trigger::Trigger,
+};
+
+pub(crate) use responses::example::label;
 
 /// Returns one explanation for each failure, the gravest first.
 pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
@@ -61,14 +45,14 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
     if let Some(first) = all.first_mut() {
         first.gaps.extend(responses::open_questions(scene));
     }
-    divergence::add(scene, &mut all);
+    crate::other_checks::divergence::add(scene, &mut all);
     all.extend(other_checks::explain(scene, &all));
-    feed::join(&mut all);
+    crate::other_checks::feed::join(&mut all);
     // An episode shows the very requests behind the anomaly that it left in the history.
     all.sort_by_key(|it| (it.severity, it.name != findings::Kind::Episode.id()));
     for it in &mut all {
         it.gaps.splice(..0, case.timeline.gaps().iter().cloned());
-        let antecedents = antecedents::Antecedents::of(scene, it);
+        let antecedents = crate::causes::antecedents::Antecedents::of(scene, it);
         attribution::add(scene, it, &antecedents);
         antecedents.add_to(it);
         complete(case, it);
@@ -89,8 +73,10 @@ fn complete(case: &Case<'_>, it: &mut Explanation) {
     if !was_read && it.wrong().is_none() && it.store.is_none() {
         it.conclusion.clear();
     } else if it.conclusion.is_empty() {
-        it.conclusion =
-            format!("{}: its check does not record which server caused it", blame::NOWHERE);
+        it.conclusion = format!(
+            "{}: its check does not record which server caused it",
+            crate::causes::blame::NOWHERE
+        );
     }
 }
 

@@ -1,6 +1,9 @@
 //! Lists the events of a span of time, for failures that have no wrong read to compare.
 
-use crate::{Component, Explanation, evidence, scene::Scene};
+use crate::{
+    Component, Explanation, evidence,
+    scene::{SECOND_NS, Scene},
+};
 use std::ops::RangeInclusive;
 use text::words::listed;
 
@@ -42,3 +45,6 @@ pub(crate) fn blame_pd(scene: &Scene<'_>, to: &mut Explanation, span: RangeInclu
     };
     evidence::list(to, events.last().copied(), Vec::new(), events);
 }
+
+/// The events of this much time before a finding are listed.
+pub(crate) const BEFORE_NS: u64 = 30 * SECOND_NS;

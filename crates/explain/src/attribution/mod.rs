@@ -8,7 +8,7 @@ mod source_files;
 
 use crate::{
     Awaited, Component, Evidence, Exit, Explanation, Part, Served, Trigger, Trouble,
-    antecedents::Antecedents, scene::Scene, timeline::Role,
+    causes::antecedents::Antecedents, scene::Scene, timeline::Role,
 };
 use findings::Kind;
 use histories::fault::ExitKind;
@@ -104,8 +104,7 @@ fn of_crash(exit: &Exit<'_>, is_undisturbed: bool, has_only_restart: bool) -> Op
 
 /// Only Raft commits a write. If a minority served nothing but reads, it trusted a lease.
 fn of_minority(scene: &Scene<'_>, served: &Served) -> Option<Component> {
-    let operation =
-        |served: &Served| crate::majority::operation(scene, served.client, served.begin_ns);
+    let operation = |served: &Served| scene.operation_of(served.client, served.begin_ns);
     let own = operation(served)?;
     // A CAS that does not swap is a read.
     if !own.is_read {

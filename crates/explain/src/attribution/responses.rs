@@ -3,9 +3,11 @@
 use super::{copies_agree, has_divergence, has_one_leader};
 use crate::{
     Component, Explanation, Trigger,
-    antecedents::Antecedents,
-    blame::Ground,
-    circumstance::{Circumstances, Fact, Side},
+    causes::{
+        antecedents::Antecedents,
+        blame::Ground,
+        circumstance::{Circumstances, Fact, Side},
+    },
     scene::{Request, Scene, Sighting},
     symptom::Symptom,
     timeline::Role,

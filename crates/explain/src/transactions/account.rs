@@ -1,11 +1,14 @@
 //! Puts an example into words: its transactions, and the facts that prove its breach.
 
 use super::{
-    log::{ABSENT, Read, Txn, Via},
     rules::{Breach, Rule, issued_ts},
     versions::{Source, Versions},
 };
-use crate::{BrokenRule, Timestamps, words::length};
+use crate::{
+    BrokenRule, Timestamps,
+    case::transaction_log::{ABSENT, Read, Txn, Via},
+    words::length,
+};
 use histories::{Mode, jsonl::Text};
 
 /// The bits of a timestamp below its milliseconds.

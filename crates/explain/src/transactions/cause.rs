@@ -2,17 +2,16 @@
 
 use super::{
     layer,
-    log::Txn,
     rules::{Breach, Rule},
     versions::Versions,
 };
 use crate::{
-    Evidence, Explanation, Happening, Trouble, blame,
-    conclusion::dated,
-    contrast::Tally,
-    evidence, other_checks,
+    Evidence, Explanation, Happening, Trouble,
+    case::transaction_log::Txn,
+    causes::{blame, conclusion::dated, contrast::Tally},
+    evidence,
     scene::{Request, SECOND_NS, Scene, Sighting, spread},
-    spans,
+    spans::{self, BEFORE_NS},
     timeline::{Event, Kind, Responder, Role},
     words::length,
 };
@@ -154,7 +153,7 @@ fn add_failover(
         matches!(it.kind, Kind::Killed | Kind::Paused | Kind::Crashed | Kind::Disturbed)
             && role.is_some_and(|it| it.0 == Role::Leader)
     };
-    let span = election.at_ns.saturating_sub(other_checks::BEFORE_NS)..=election.at_ns;
+    let span = election.at_ns.saturating_sub(BEFORE_NS)..=election.at_ns;
     let is_timeout = election.campaign != Some(crate::timeline::Campaign::Transfer);
     let mut cited =
         Vec::from_iter(evidence::during(scene, span, has_led).pop().filter(|_| is_timeout));

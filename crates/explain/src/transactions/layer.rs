@@ -5,10 +5,12 @@
 use super::{rules::Breach, versions::Versions};
 use crate::{
     Component, Explanation, Trigger,
-    antecedents::Antecedents,
     attribution::{copies_agree, has_one_leader},
-    circumstance::{Fact, Side},
-    contrast::Tally,
+    causes::{
+        antecedents::Antecedents,
+        circumstance::{Fact, Side},
+        contrast::Tally,
+    },
     scene::Scene,
     timeline::Role,
 };

@@ -1,7 +1,7 @@
 //! Finds a write of the example that has no commit record, although its transaction committed.
 
-use super::{account::Account, log::Txn, versions::Versions};
-use crate::{scene::Scene, words::moment};
+use super::{account::Account, versions::Versions};
+use crate::{case::transaction_log::Txn, scene::Scene, words::moment};
 use text::words::counted;
 
 /// A write without a commit record, by the numbers of its transaction and its key.

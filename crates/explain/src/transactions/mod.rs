@@ -2,19 +2,17 @@
 //! depends on which transactions happened to run.
 //!
 //! The checker's cycles are wrong only as a whole. Timestamps say which response is: [`rules`] finds
-//! every breach of the protocol in the [`log`], [`account`] describes the one behind a counterexample,
-//! and [`cause`] looks for its store.
+//! every breach of the protocol in the transaction log, [`account`] describes the one behind a
+//! counterexample, and [`cause`] looks for its store.
 
 mod aborted;
 mod account;
 mod cause;
 mod layer;
 mod lock_loss;
-pub(crate) mod log;
 mod missing_commit;
 mod plain;
 mod reads;
-mod record;
 mod requests;
 mod rules;
 #[cfg(test)]
@@ -22,10 +20,10 @@ mod tests;
 mod unplaced;
 mod versions;
 
-pub use log::TransactionLog;
-pub use record::RequestRecord;
-
-use crate::{Explanation, Further, Part, Server, Step, WrongTransaction, scene::Scene};
+use crate::{
+    Explanation, Further, Part, Server, Step, WrongTransaction,
+    case::transaction_log::TransactionLog, scene::Scene,
+};
 use account::Account;
 use checker::{Anomalous, TransactionsVerdict};
 use findings::Kind;

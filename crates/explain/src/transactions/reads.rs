@@ -4,10 +4,10 @@
 //! whichever of them it saw. That includes the failed ones, whose responses may be wrong.
 
 use super::{
-    log::{ABSENT, Read},
     rules::{Breach, Rule},
     versions::{Greatest, Source, Version, Versions},
 };
+use crate::case::transaction_log::{ABSENT, Read};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of missed versions among which the latest acknowledged one is looked for.

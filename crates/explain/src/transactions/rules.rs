@@ -2,10 +2,8 @@
 //!
 //! The rules about timestamps and commits are here, and those about reads in [`super::reads`].
 
-use super::{
-    log::{Read, Txn, Via},
-    versions::{Greatest, Versions},
-};
+use super::versions::{Greatest, Versions};
+use crate::case::transaction_log::{Read, Txn, Via};
 use histories::Mode;
 use std::collections::BTreeSet;
 

@@ -1,8 +1,9 @@
 //! Indexes a log: the versions of each key by commit-ts, and the possible writers of each value.
 
-use super::log::{ABSENT, Read, State, TransactionLog, Txn, Via};
 use histories::{Key, Mode};
 use std::collections::BTreeSet;
+
+use crate::case::transaction_log::{ABSENT, Read, State, TransactionLog, Txn, Via};
 
 pub(super) struct Versions<'a> {
     pub log: &'a TransactionLog,

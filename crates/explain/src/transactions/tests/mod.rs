@@ -3,10 +3,10 @@
 mod model;
 
 use super::{
-    TransactionLog,
     rules::{Breach, Rule, breaches},
     versions::Versions,
 };
+use crate::case::transaction_log::TransactionLog;
 use checker::{Collector, Options, Validity};
 use histories::{Event, Mode, ReadError, ReadOptions, source};
 use model::{Bug, Model, Real};

@@ -5,9 +5,10 @@
 //! write began. A copy is wrong if none of those writes leaves it.
 
 use crate::{
-    Part, Server, Step, label,
+    Part, Server, Step,
+    case::transaction_log::CopiedWrite,
+    label,
     scene::{Request, Scene},
-    transactions::log::CopiedWrite,
 };
 use checker::{
     CallKind,

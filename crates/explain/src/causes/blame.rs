@@ -6,7 +6,7 @@
 
 use crate::{
     Explanation,
-    circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side},
+    causes::circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side},
     scene::{Request, SECOND_NS, SLACK_NS, Scene, Sighting},
     timeline::{Campaign, Event, Kind, Outcome, Role},
     words,

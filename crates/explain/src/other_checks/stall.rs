@@ -4,10 +4,11 @@
 //! the evidence clears one.
 
 use crate::{
-    Awaited, Explanation, Part, Server, Stall, Step, blame,
-    conclusion::dated,
-    evidence, other_checks,
+    Awaited, Explanation, Part, Server, Stall, Step,
+    causes::{blame, conclusion::dated},
+    evidence,
     scene::{SECOND_NS, Scene},
+    spans,
     timeline::{Event, Kind, Outcome, Repetition, Role},
     words::stores,
 };
@@ -65,8 +66,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, stall: &Stall) {
     let first_line = to.repeated.iter().map(|it| it.since_ns);
     to.since_ns = Some(first_line.fold(stall.since_ns, u64::min));
     (to.at_ns, to.until_ns) = (Some(at_ns), Some(stall.until_ns));
-    let recent =
-        evidence::during(scene, at_ns.saturating_sub(other_checks::BEFORE_NS)..=at_ns, |_| true);
+    let recent = evidence::during(scene, at_ns.saturating_sub(spans::BEFORE_NS)..=at_ns, |_| true);
     let last = recent.iter().rev().find_map(|it| it.fault);
     to.faults = inquiry.active.iter().filter_map(|it| it.fault).chain(last).collect();
 }

@@ -1,5 +1,9 @@
 //! [`Case`]: the input of an explanation.
 
+pub(crate) mod request_record;
+pub(crate) mod transaction_log;
+pub(crate) mod trouble;
+
 use crate::{RequestRecord, TransactionLog, Trouble, timeline::Timeline};
 use checker::{HistoryVerdict, trace::KeyTrace};
 use findings::Finding;

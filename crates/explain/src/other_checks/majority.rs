@@ -1,10 +1,8 @@
 //! Explains a request that succeeded without a majority: the request, and the voters that ran.
 
 use crate::{
-    DetailKind, Explanation, Marked, Part, Served, Server, Step, blame, evidence,
-    scene::Scene,
-    timeline::{Kind, Operation},
-    words::stores,
+    DetailKind, Explanation, Marked, Part, Served, Server, Step, causes::blame, evidence,
+    scene::Scene, timeline::Kind, words::stores,
 };
 use std::collections::BTreeSet;
 use text::words::counted;
@@ -23,7 +21,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, served: &Served) {
     to.details.insert(0, DetailKind::Voters.of(text));
     (to.key, to.since_ns) = (Some(key.clone()), Some(*since_ns));
 
-    let find = |client, begin_ns| operation(scene, client, begin_ns);
+    let find = |client, begin_ns| scene.operation_of(client, begin_ns);
     let marked = served.all.iter().take(MARKED_MAX).filter_map(|it| {
         Some(Marked { operation: find(it.client, it.begin_ns)?.event, key: it.key.clone() })
     });
@@ -61,16 +59,4 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, served: &Served) {
     let is_fault = |it: &&&crate::timeline::Event| it.fault.is_some() && it.store.is_some();
     let trigger = events.iter().filter(is_fault).filter(|it| it.at_ns <= *begin_ns);
     evidence::list(to, trigger.max_by_key(|it| it.at_ns).copied(), Vec::new(), events);
-}
-
-/// The operation that a client had open when it sent a request.
-pub(crate) fn operation<'a>(
-    scene: &Scene<'a>,
-    client: i64,
-    begin_ns: u64,
-) -> Option<&'a Operation> {
-    let operations = scene.case.timeline.operations();
-    let begun = &operations[..operations.partition_point(|it| it.invoke_ns <= begin_ns)];
-    let own = begun.iter().rfind(|it| it.client == client);
-    own.filter(|it| it.finish_ns.is_some_and(|ns| ns >= begin_ns))
 }

@@ -20,7 +20,7 @@ const REFUSALS: [&str; 2] = ["not leader", "proposal dropped"];
 /// A transaction with more writes than this has an index of them.
 const UNINDEXED_MAX: usize = 32;
 /// The hash of no value.
-pub(super) const ABSENT: u64 = 0;
+pub(crate) const ABSENT: u64 = 0;
 
 /// The transactions of a history.
 #[derive(Debug, Default)]
@@ -34,17 +34,17 @@ pub struct TransactionLog {
     /// The writes of committed transactions that have no commit record, by invocation and key.
     pub missing_commits: Vec<(u64, Key)>,
     /// In the order of their invocations.
-    pub(super) all: Vec<Txn>,
-    pub(super) keys: BTreeMap<Key, usize>,
+    pub(crate) all: Vec<Txn>,
+    pub(crate) keys: BTreeMap<Key, usize>,
     /// For each element of a list that was read, what preceded it.
-    pub(super) predecessors: BTreeMap<State, Predecessor>,
+    pub(crate) predecessors: BTreeMap<State, Predecessor>,
     /// The keys whose lists are not identified by their last elements.
-    pub(super) garbled: BTreeSet<usize>,
+    pub(crate) garbled: BTreeSet<usize>,
     open: BTreeMap<Process, usize>,
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Txn {
+pub(crate) struct Txn {
     pub event: u64,
     pub mode: Mode,
     pub invoke_ns: u64,
@@ -70,19 +70,19 @@ pub(super) struct Txn {
 
 /// A key's number with the hash of a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct State {
+pub(crate) struct State {
     pub key: usize,
     pub value: u64,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Write {
+pub(crate) struct Write {
     pub state: State,
     pub is_append: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Read {
+pub(crate) struct Read {
     pub state: State,
     /// True if it took a pessimistic lock, and so must see the state just before its commit.
     pub is_locking: bool,
@@ -90,7 +90,7 @@ pub(super) struct Read {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Via {
+pub(crate) enum Via {
     Get,
     Scan,
     AbsenceCheck,
@@ -100,7 +100,7 @@ pub(super) enum Via {
 
 /// The range that a scan covered. Its keys were absent, except those in `others`.
 #[derive(Debug)]
-pub(super) struct Scanned {
+pub(crate) struct Scanned {
     pub start: Key,
     pub end: Option<Key>,
     /// The keys that it returned, and those in it that its transaction had written. Sorted.
@@ -108,7 +108,7 @@ pub(super) struct Scanned {
 }
 
 #[derive(Debug)]
-pub(super) struct Predecessor {
+pub(crate) struct Predecessor {
     pub value: u64,
     /// The number of elements up to it.
     pub position: usize,
@@ -175,12 +175,12 @@ impl TransactionLog {
     }
 
     /// The number of the transaction that an event invoked.
-    pub(super) fn find(&self, event: u64) -> Option<usize> {
+    pub(crate) fn find(&self, event: u64) -> Option<usize> {
         self.all.binary_search_by_key(&event, |it| it.event).ok()
     }
 
     /// Whether the stores show that a transaction committed, but not all of its writes.
-    pub(super) fn has_missing_commit(&self, txn: usize) -> bool {
+    pub(crate) fn has_missing_commit(&self, txn: usize) -> bool {
         self.missing_commits.iter().any(|(event, _)| self.find(*event) == Some(txn))
     }
 

@@ -1,7 +1,7 @@
 //! Finds the circumstances that most wrong reads share, and that correct reads lack.
 
 use crate::{
-    circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight, predicate},
+    causes::circumstance::{Circumstance, Circumstances, Fact, REWRITES, Side, Weight, predicate},
     scene::{SECOND_NS, Scene, Sighting},
 };
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,22 +1,18 @@
 //! Explains a violation of the change feed: the write, and what its subscription sent.
 
 use crate::{
-    Explanation, Server, Step, Timestamps, blame, evidence,
-    scene::{SECOND_NS, Scene},
+    Explanation, Server, Step, Timestamps,
+    case::trouble::FeedEvidence,
+    causes::{
+        antecedents::{LATE_CHANGE, delay_ns},
+        blame,
+    },
+    evidence,
+    scene::Scene,
     spans,
     timeline::{Event, Kind},
-    trouble::FeedEvidence,
 };
 use std::collections::BTreeSet;
-
-const LATE_CHANGE: &str = "late change";
-
-/// How long after its write a failure may have happened, since a feed's record has no times. A change
-/// is late only because of a timestamp that was resolved while its write was running.
-pub(crate) fn delay_ns(failure: &Explanation) -> u64 {
-    let is_later = !failure.protocol.feed.is_empty() && failure.plain_name != LATE_CHANGE;
-    if is_later { 3 * SECOND_NS } else { 0 }
-}
 
 pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, feed: &FeedEvidence) {
     let timestamps = Timestamps::of(feed.timestamps.iter().cloned());

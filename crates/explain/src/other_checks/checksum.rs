@@ -3,10 +3,10 @@
 //! A replica crashes if its checksum is not its leader's, which alone does not show who is wrong.
 //! But every replica logs its result for the same index, so the logs show whose checksum stands alone.
 
+use super::copies::{Copies, shown};
 use crate::{
-    Exit, Explanation, blame,
-    conclusion::dated,
-    copies::{Copies, shown},
+    Exit, Explanation,
+    causes::{blame, conclusion::dated},
     evidence,
     scene::Scene,
     timeline::{Checksum, Event, Kind, Role, Timeline},

@@ -2,9 +2,8 @@
 
 use crate::{
     Exit, Explanation, evidence,
-    other_checks::BEFORE_NS,
     scene::{SECOND_NS, Scene},
-    spans,
+    spans::{self, BEFORE_NS},
     timeline::{Event, Kind, Timeline},
     words::{length, stores},
 };

@@ -1,12 +1,18 @@
 //! Explains replicas that hold different data. The history decides which copies are wrong
 //! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
 
-use crate::{
-    Evidence, Explanation, blame, checksum,
-    circumstance::{Fact, REWRITES, Side},
-    conclusion::dated,
-    contrast::Tally,
+use super::{
+    checksum,
     copies::{Copies, shown},
+};
+use crate::{
+    Evidence, Explanation,
+    causes::{
+        blame,
+        circumstance::{Fact, REWRITES, Side},
+        conclusion::dated,
+        contrast::Tally,
+    },
     evidence,
     scene::{Request, Scene, Sighting, spread},
     timeline::{Event, Responder},

@@ -1,12 +1,15 @@
 //! Places operations on the timeline, and finds the events of their replicas.
 
+mod key_events;
+mod replication;
+
 use crate::{
     case::Case,
-    key_events::KeyEvents,
-    replication::Progress,
     timeline::{Event, Kind, Operation, Responder, Role},
 };
 use checker::{CallKind, trace::Access};
+use key_events::KeyEvents;
+use replication::Progress;
 use std::{cell::OnceCell, collections::BTreeMap, ops::RangeInclusive};
 
 /// Logs have whole milliseconds on another clock, so their times are off by up to this much.
@@ -283,6 +286,14 @@ impl<'a> Scene<'a> {
         let neighbour = place.and_then(|at| keys.get(at.checked_add_signed(direction)?));
         let region = neighbour.and_then(|it| timeline.region_of(&it.key.0, at_ns));
         region.zip(timeline.region_of(key, at_ns)).is_some_and(|(other, own)| other != own)
+    }
+
+    /// The operation that a client had open when it sent a request.
+    pub(crate) fn operation_of(&self, client: i64, begin_ns: u64) -> Option<&'a Operation> {
+        let operations = self.case.timeline.operations();
+        let begun = &operations[..operations.partition_point(|it| it.invoke_ns <= begin_ns)];
+        let own = begun.iter().rfind(|it| it.client == client);
+        own.filter(|it| it.finish_ns.is_some_and(|ns| ns >= begin_ns))
     }
 }
 

@@ -1,19 +1,24 @@
 //! Explains the failures that have no wrong read to compare, each in the way that its evidence allows.
 
+mod checksum;
+mod copies;
+mod crash;
+pub(crate) mod divergence;
+pub(crate) mod feed;
+mod majority;
+mod stall;
+
 use crate::{
-    Explanation, crash, feed, majority,
-    scene::{SECOND_NS, Scene},
-    spans::{before, blame_pd},
-    stall,
-    trouble::{Evidence, Trouble},
+    Explanation,
+    case::trouble::{Evidence, Trouble},
+    scene::Scene,
+    spans::{BEFORE_NS, before, blame_pd},
 };
 use checker::Validity;
 use findings::{Finding, Kind};
 use std::collections::BTreeSet;
 use text::words::counted;
 
-/// The events of this much time before a finding are listed.
-pub(crate) const BEFORE_NS: u64 = 30 * SECOND_NS;
 /// The most failures that are explained. `findings` has all.
 const FAILURES_MAX: usize = 50;
 /// The most findings of the same bug that a failure names besides its example.

@@ -4,7 +4,7 @@
 //! bug's runs are intersected later, so a possible trigger is rather included than left out.
 
 use crate::{
-    Component, Explanation, Happening, Part, Trigger, feed,
+    Component, Explanation, Happening, Part, Trigger,
     scene::{SECOND_NS, Scene},
     timeline::{Campaign, Event, Kind},
 };
@@ -189,7 +189,7 @@ fn failed_ns(failure: &Explanation) -> Option<u64> {
     let at_ns = failure.at_ns?;
     Some(match (failure.since_ns, failure.until_ns) {
         (Some(since_ns), Some(_)) => at_ns.min(since_ns.saturating_add(ONSET_NS)),
-        _ => at_ns.saturating_add(feed::delay_ns(failure)),
+        _ => at_ns.saturating_add(delay_ns(failure)),
     })
 }
 
@@ -225,4 +225,13 @@ fn trace_back(regions: &mut BTreeSet<u64>, event: &Event) -> bool {
         regions.extend(event.other);
     }
     is_own || regions.is_empty()
+}
+
+pub(crate) const LATE_CHANGE: &str = "late change";
+
+/// How long after its write a failure may have happened, since a feed's record has no times. A change
+/// is late only because of a timestamp that was resolved while its write was running.
+pub(crate) fn delay_ns(failure: &Explanation) -> u64 {
+    let is_later = !failure.protocol.feed.is_empty() && failure.plain_name != LATE_CHANGE;
+    if is_later { 3 * SECOND_NS } else { 0 }
 }

@@ -1,8 +1,10 @@
 //! The row `why?`: the stores that [`Blame`] leaves, and the event that sets their responses apart.
 
 use crate::{
-    blame::{Blame, Ground, NOWHERE, either},
-    circumstance::{Circumstance, Circumstances, Fact, Side},
+    causes::{
+        blame::{Blame, Ground, NOWHERE, either},
+        circumstance::{Circumstance, Circumstances, Fact, Side},
+    },
     scene::{Scene, Sighting},
     timeline::{Event, Role},
     words::{self, moment},

@@ -1,13 +1,17 @@
 //! Groups the wrong responses to non-transactional operations into failures, and explains each.
 
+pub(crate) mod example;
+mod loss;
+mod naming;
+
 use crate::{
-    Explanation, attribution, blame,
-    circumstance::{Circumstance, Circumstances, Fact, Side, Weight},
-    contrast::{Difference, Tally},
+    Explanation, attribution,
+    causes::{
+        blame,
+        circumstance::{Circumstance, Circumstances, Fact, Side, Weight},
+        contrast::{Difference, Tally},
+    },
     evidence,
-    example::{self, Example},
-    loss::Losses,
-    naming::Names,
     scene::{Scene, Sighting, spread},
     symptom::{Incident, Symptom},
 };
@@ -15,7 +19,10 @@ use checker::{
     Validity,
     trace::{Access, Blame, KeyTrace},
 };
+use example::Example;
 use histories::jsonl::Text;
+use loss::Losses;
+use naming::Names;
 use std::collections::{BTreeMap, BTreeSet};
 use text::words::counted;
 

@@ -1,5 +1,9 @@
 //! The account of one failure, as `verdict.json` stores it in `explanations`.
 
+pub(crate) mod component;
+pub(crate) mod protocol;
+pub(crate) mod trigger;
+
 use crate::{
     Component, Trigger,
     timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role},
