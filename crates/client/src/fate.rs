@@ -7,7 +7,7 @@
 //! stopped.
 
 use crate::cause::{Cause, RegionErrorKind};
-use crate::request::{ClientError, RequestOutcome};
+use crate::reply::{ClientError, RequestOutcome};
 use tonic::Code;
 
 /// The effect of an operation that ended with an error.

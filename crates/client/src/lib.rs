@@ -18,8 +18,11 @@ mod cause;
 pub mod direct;
 mod fate;
 mod keyspace;
+mod logs;
 pub mod pd_http;
+mod process;
 mod program;
+mod reply;
 mod request;
 mod scripts;
 mod security;
@@ -27,22 +30,35 @@ mod shared_client;
 mod tikv;
 mod tikv_program;
 mod timestamps;
+mod transaction_steps;
 mod transactions;
 
 pub use attempts::RpcAttempt;
 pub use cause::{Cause, RegionErrorKind};
 pub use direct::{Abandoning, DirectClient, DirectOptions, DirectTransactions, ReadFrom};
 pub use keyspace::spoken_api;
-pub use pd_http::{PdHttp, PdHttpError};
-pub use program::{
-    ChildProcess, HandshakeError, Program, ProgramClient, ProgramExit, ProgramFailure,
-    ProgramNeeds, ProgramOptions, ProgramTransactions, ProgramUse, ScheduledApi, ScheduledProgram,
-    StartProgram, Supervisor,
+pub use logs::{
+    effects::TransactionEffect,
+    relocks::RelockLog,
+    requests::{RequestLog, called_by},
+    waits::WaitLog,
 };
-pub use request::{ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome};
+pub use pd_http::{PdHttp, PdHttpError};
+pub use process::{
+    abilities::ProgramNeeds,
+    launch::{ChildProcess, Program, ProgramOptions, StartProgram},
+    protocol::HandshakeError,
+    supervisor::{ProgramExit, Supervisor},
+};
+pub use program::{
+    ProgramClient, ProgramFailure, ProgramTransactions, ProgramUse, ScheduledApi, ScheduledProgram,
+};
+pub use reply::{ClientError, Reply, RequestOutcome};
+pub use request::{OpenTransaction, RawKv, ReplicaReads};
 pub use scripts::ScriptClient;
 pub use security::{Security, SecurityError, http_client};
 pub use tikv::{TikvClient, TikvClientOptions};
 pub use tikv_program::serve_tikv_client;
 pub use timestamps::TimestampClient;
-pub use transactions::{TransactionalClient, TransactionalOptions};
+pub use transaction_steps::TransactionalOptions;
+pub use transactions::TransactionalClient;

@@ -1,12 +1,19 @@
-//! The trait [`RawKv`], that of open transactions, and their replies.
+//! The trait [`RawKv`], and that of open transactions.
 //!
-//! Pure data. Requests and answers are those of a history, so that they are recorded as they are.
+//! Requests and answers are those of a history, so that they are recorded as they are.
 //! Batches are not atomic, and a scan over several regions is not one snapshot. A CAS is atomic
 //! only against writes in atomic mode.
 
-use crate::{Cause, RpcAttempt, Supervisor, direct::TransactionEffect};
+use crate::{
+    Supervisor,
+    attempts::AttemptLog,
+    cause::Cause,
+    logs::{effects::TransactionEffect, relocks::RelockLog, requests::RequestLog, waits::WaitLog},
+    reply::{ClientError, Reply, RequestOutcome},
+    transaction_steps::not_applied,
+};
 use futures::future::BoxFuture;
-use histories::{Answer, Mode, Operation, Seen, Step};
+use histories::{Mode, Operation, Seen, Step};
 use std::{sync::Arc, time::Duration};
 use transactions::Options;
 
@@ -51,13 +58,13 @@ pub trait RawKv: Send + Sync {
     fn use_options(&self, _options: &Options) {}
 
     /// Records its later requests for locks in this log. Only the direct client does.
-    fn log_waits(&self, _log: &Arc<crate::direct::WaitLog>) {}
+    fn log_waits(&self, _log: &Arc<WaitLog>) {}
 
     /// Records the later requests of its transactions in this log. Only the direct client does.
-    fn log_requests(&self, _log: &Arc<crate::direct::RequestLog>) {}
+    fn log_requests(&self, _log: &Arc<RequestLog>) {}
 
-    /// Adds a record to this feed whenever a transaction locks a key again. Only the direct client does.
-    fn log_relocks(&self, _feed: &Arc<crate::direct::ChangeFeed>) {}
+    /// Adds a record to this log whenever a transaction locks a key again. Only the direct client does.
+    fn log_relocks(&self, _log: Arc<dyn RelockLog>) {}
 
     /// Sends some later raw operations in another form that must have the same result: scans as
     /// `RawBatchScan`, and batches with a repeated key. Only the direct client does.
@@ -94,47 +101,6 @@ pub trait OpenTransaction: Send {
     fn commit(self: Box<Self>, writes: Vec<Step>) -> BoxFuture<'static, Reply>;
 }
 
-/// The outcome of a request, and the attempts made for it.
-#[derive(Debug, Clone)]
-pub struct Reply {
-    /// The outcome.
-    pub outcome: RequestOutcome,
-    /// Every RPC to a store, where the client sees them; otherwise one for the whole call.
-    pub attempts: Vec<RpcAttempt>,
-}
-
-/// The outcome of a request.
-#[derive(Debug, Clone)]
-pub enum RequestOutcome {
-    /// It took effect and was answered.
-    Ok(Answer),
-    /// It certainly took no effect.
-    NotApplied(ClientError),
-    /// It may have taken effect, or may yet.
-    Unknown(ClientError),
-}
-
-/// The reason why a request failed.
-#[derive(Debug, Clone, thiserror::Error)]
-#[error("{message}")]
-pub struct ClientError {
-    /// The class of the error, which decides the fate of the request.
-    pub cause: Cause,
-    /// One line for people.
-    pub message: String,
-}
-
-impl ClientError {
-    pub(crate) fn new(cause: Cause, message: impl Into<String>) -> Self {
-        Self { cause, message: message.into() }
-    }
-
-    /// The refusal of a transaction by a client of TiKV's raw API.
-    pub(crate) fn no_transactions() -> Self {
-        Self::new(Cause::RefusedByClient, "the raw API has no transactions")
-    }
-}
-
 /// Returns true if an operation may need more than one RPC.
 pub(crate) fn may_span_regions(operation: &Operation) -> bool {
     match operation {
@@ -145,5 +111,18 @@ pub(crate) fn may_span_regions(operation: &Operation) -> bool {
         Operation::BatchGet { keys } | Operation::BatchDelete { keys } => keys.len() > 1,
         Operation::BatchPut { pairs } => pairs.len() > 1,
         Operation::Scan { .. } | Operation::DeleteRange { .. } | Operation::Transaction(_) => true,
+    }
+}
+
+/// Executes a transaction whose steps are all known.
+pub(crate) async fn execute(client: &dyn RawKv, request: &Operation, timeout: Duration) -> Reply {
+    let Operation::Transaction(requested) = request else {
+        let why = "a transactional client does not support raw operations";
+        let error = ClientError::new(Cause::RefusedByClient, why);
+        return not_applied(error, AttemptLog::default());
+    };
+    match client.begin(requested.mode, &requested.steps, timeout).await {
+        Ok(open) => open.commit(Vec::new()).await,
+        Err(reply) => reply,
     }
 }

@@ -6,6 +6,7 @@
 
 use super::{ANSWER_BYTES_MAX, DirectClient, Route};
 use crate::ClientError;
+use crate::logs::relocks::RelockLog;
 use futures::{
     FutureExt, StreamExt,
     future::BoxFuture,
@@ -90,6 +91,12 @@ impl FeedProgress {
     }
 }
 
+impl RelockLog for ChangeFeed {
+    fn record_relock(&self, key: &[u8], start_ts: u64, locked_ts: u64) {
+        self.record(Record::Relocked { key: Text(self.stripped(key)), start_ts, locked_ts });
+    }
+}
+
 impl ChangeFeed {
     /// Raw keys need API v2.
     pub fn new(
@@ -116,11 +123,6 @@ impl ChangeFeed {
     /// Adds a record of the caller's.
     pub fn record(&self, record: Record) {
         (self.sink)(record);
-    }
-
-    /// Records that a transaction has locked a key again. The key is as its requests have it.
-    pub(super) fn record_relock(&self, key: &[u8], start_ts: u64, locked_ts: u64) {
-        self.record(Record::Relocked { key: Text(self.stripped(key)), start_ts, locked_ts });
     }
 
     /// Follows all spans until it is dropped, and rests for `pause` after each message.

@@ -30,6 +30,7 @@ use crate::attempts::AttemptLog;
 use crate::cause::{RegionErrorKind, region_error_line};
 use crate::fate::{Sent, fate};
 use crate::keyspace::{prefixed, stripped};
+use crate::logs::requests::RequestLog;
 use crate::request::may_span_regions;
 use crate::{Cause, ClientError, RawKv, ReplicaReads, Reply, RequestOutcome, Security};
 use ::transactions::Support;
@@ -54,10 +55,7 @@ use std::sync::{
     atomic::{AtomicUsize, Ordering},
 };
 use std::time::Duration;
-pub use transactions::{
-    Abandoning, DirectTransactions, LATE_BY_MAX, TransactionEffect, TransactionFeatures,
-};
-pub use transactions::{RequestLog, WaitLog, called_by};
+pub use transactions::{Abandoning, DirectTransactions, LATE_BY_MAX, TransactionFeatures};
 
 /// The largest answer that is taken, bytes: a page of large values.
 const ANSWER_BYTES_MAX: usize = 64 << 20;

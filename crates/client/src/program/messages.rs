@@ -1,8 +1,11 @@
 //! The requests and responses of version 2 of the client protocol, as `docs/clients.md` specifies
 //! them. A response whose reads do not fit its request is invalid.
 
-use super::{process::not_understood, reported};
-use crate::{Cause, ClientError, RequestOutcome, transactions::seen};
+use super::reported;
+use crate::process::excerpt::excerpt;
+use crate::process::protocol::not_understood;
+use crate::transaction_steps::seen;
+use crate::{Cause, ClientError, RequestOutcome};
 use histories::{Answer, Committed, Key, Mode, Seen, Step, jsonl::Text};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -88,7 +91,7 @@ pub(super) fn confirms_reset(line: &[u8]) -> bool {
 impl Response {
     /// Reads the response to a request with these statements. With `lists` values are lists.
     pub(super) fn read(line: &[u8], statements: &[Statement], lists: bool) -> Result<Self, String> {
-        let invalid = |reason: &str| super::excerpt(&format!("{}: {reason}", not_understood(line)));
+        let invalid = |reason: &str| excerpt(&format!("{}: {reason}", not_understood(line)));
         let mut response: Self =
             serde_json::from_slice(line).map_err(|error| invalid(&error.to_string()))?;
         if response.kind != Kind::Ok {

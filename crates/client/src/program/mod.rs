@@ -9,14 +9,10 @@
 //!
 //! This file has version 1 of the protocol, for raw operations. Version 2 has transactions: those of
 //! workloads (`transactions`), and those that a scheduler drives (`scheduled`).
-
-mod abilities;
 mod drawing;
 mod messages;
 mod pool;
-mod process;
 mod scheduled;
-mod supervisor;
 mod support;
 #[cfg(test)]
 mod tests;
@@ -24,60 +20,20 @@ mod transactions;
 
 use crate::attempts::AttemptLog;
 use crate::fate::{Sent, fate};
-use crate::{Cause, ClientError, RawKv, Reply, RequestOutcome, Security};
-pub use abilities::ProgramNeeds;
+use crate::process::excerpt::excerpt;
+use crate::process::launch::{ProgramOptions, StartProgram};
+use crate::process::protocol::{Handshake, Process, not_understood};
+use crate::process::supervisor::Supervisor;
+use crate::{Cause, ClientError, RawKv, Reply, RequestOutcome, transaction_steps};
 use futures::future::BoxFuture;
 use histories::{Operation, Outcome, jsonl::exchange};
 use pool::Pool;
-use process::{Handshake, Process, not_understood};
-use proto::kvrpcpb::ApiVersion;
 pub use scheduled::{ProgramFailure, ScheduledApi, ScheduledProgram};
-use std::any::Any;
-use std::io;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-pub use supervisor::{ChildProcess, ProgramExit, Supervisor};
-pub use support::{HandshakeError, ProgramUse};
-use tokio::io::{AsyncRead, AsyncWrite};
+pub use support::ProgramUse;
 use tokio::time::{Instant, timeout_at};
 pub use transactions::ProgramTransactions;
-
-/// The part of an operation's deadline that the library gets, so that its own error arrives in
-/// time.
-const LIBRARY_SHARE: f64 = 0.8;
-/// The most characters that are kept of a program's error.
-const EXCERPT_CHARS_MAX: usize = 1_000;
-
-/// A started process of the program.
-pub struct Program {
-    /// Its stdin.
-    pub requests: Box<dyn AsyncWrite + Send + Unpin>,
-    /// Its stdout.
-    pub replies: Box<dyn AsyncRead + Send + Unpin>,
-    /// The process, which ends when this is dropped.
-    pub process: Box<dyn Any + Send>,
-}
-
-/// Starts a process of the program.
-pub type StartProgram = Arc<dyn Fn() -> io::Result<Program> + Send + Sync>;
-
-/// The cluster and the mode that a program is told of at its start.
-#[derive(Debug, Clone)]
-pub struct ProgramOptions {
-    /// PD's members, `host:port`.
-    pub pd_endpoints: Vec<String>,
-    /// Make all writes in TiKV's atomic mode, as CAS demands.
-    pub atomic: bool,
-    /// The deadline of an operation.
-    pub op_timeout: Duration,
-    /// The certificates of a cluster with TLS.
-    pub security: Option<Security>,
-    /// The version of TiKV's API that the stores speak.
-    pub api_version: ApiVersion,
-    /// The file that its stderr goes to, for sentences about a program that cannot be used.
-    pub log: PathBuf,
-}
 
 /// A client whose operations are carried out by processes of another program.
 pub struct ProgramClient {
@@ -94,7 +50,7 @@ impl ProgramClient {
         let (deadline, log) = (Instant::now() + timeout, AttemptLog::default());
         let mut process = match self.pool.take_by(deadline).await {
             Ok(process) => process,
-            Err(error) => return crate::transactions::not_applied(error, log),
+            Err(error) => return transaction_steps::not_applied(error, log),
         };
         let sent = if operation.is_read() { Sent::Read } else { Sent::WritePerhapsOften };
         let attempt = log.begin(None, None);
@@ -179,12 +135,4 @@ fn raw_outcome(operation: &Operation, line: &[u8]) -> Result<RequestOutcome, Str
 /// The error that a program gave for an outcome other than *ok*.
 fn reported(error: Option<&str>) -> ClientError {
     ClientError::new(Cause::Other, excerpt(error.unwrap_or("the client gave no reason")))
-}
-
-/// The beginning of a program's text, which can be of any length.
-fn excerpt(text: &str) -> String {
-    match text.char_indices().nth(EXCERPT_CHARS_MAX) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text.to_owned(),
-    }
 }

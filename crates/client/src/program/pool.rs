@@ -1,10 +1,9 @@
 //! The processes of a client program: one for each operation that overlaps with others.
 
-use super::{
-    StartProgram, Supervisor,
-    abilities::RawAbilities,
-    process::{Handshake, Process},
-};
+use crate::process::abilities::RawAbilities;
+use crate::process::launch::StartProgram;
+use crate::process::protocol::{Handshake, Process};
+use crate::process::supervisor::Supervisor;
 use crate::{Cause, ClientError};
 use futures::future::try_join_all;
 use parking_lot::Mutex;

@@ -2,13 +2,13 @@
 //! PD's clock jumps.
 
 use super::{
-    Program, ProgramOptions, ProgramUse,
-    abilities::Abilities,
+    ProgramUse,
     messages::{self, Response, broken},
-    process::{Process, Replies, Requests},
     raw_outcome,
-    supervisor::ChildProcess,
 };
+use crate::process::abilities::Abilities;
+use crate::process::launch::{ChildProcess, Program, ProgramOptions};
+use crate::process::protocol::{Process, Replies, Requests};
 use crate::{Cause, ClientError, Reply, RequestOutcome, ScriptClient};
 use futures::future::BoxFuture;
 use histories::{Key, Operation, jsonl::exchange};

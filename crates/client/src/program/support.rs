@@ -1,6 +1,9 @@
 //! Asks a client program whether it can execute a kind of run, by a handshake alone.
 
-use super::{Program, ProgramNeeds, ProgramOptions, ScheduledApi, process::Handshake};
+use super::ScheduledApi;
+use crate::process::abilities::ProgramNeeds;
+use crate::process::launch::{Program, ProgramOptions};
+use crate::process::protocol::{Handshake, HandshakeError};
 use futures::future::BoxFuture;
 use std::io;
 
@@ -13,20 +16,6 @@ pub enum ProgramUse {
     Transactions(ProgramNeeds),
     /// Raw sequences or interleavings.
     Scheduled(ScheduledApi),
-}
-
-/// Why a process cannot be used.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum HandshakeError {
-    /// Its response is valid, and does not offer what the run needs.
-    #[error("{0}")]
-    Unsupported(String),
-    /// It responded with this error, which may mean a lack or a failure.
-    #[error("the client program reported an error: {0}")]
-    Rejected(String),
-    /// It did not start, exited, hung or violated the protocol.
-    #[error("{0}")]
-    Failed(String),
 }
 
 impl ProgramUse {

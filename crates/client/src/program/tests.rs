@@ -1,6 +1,11 @@
 //! Programs in memory and in virtual time: what they declare, and how they exit or hang.
 
+use std::path::PathBuf;
+
 use super::*;
+use crate::ChildProcess;
+use crate::process::launch::Program;
+use proto::kvrpcpb::ApiVersion;
 use tokio::{
     io::{AsyncBufReadExt, AsyncWriteExt, BufReader, duplex},
     sync::watch,

@@ -5,17 +5,22 @@
 //! *fail* is a failure.
 
 use super::{
-    LIBRARY_SHARE, ProgramNeeds, ProgramOptions, StartProgram, Supervisor,
     drawing::Drawing,
     messages::{self, Response, broken},
     pool::Pool,
-    process::{Handshake, Process},
 };
 use crate::{
     ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome, TransactionalOptions,
     attempts::AttemptLog,
-    direct::TransactionEffect,
-    transactions::{execute, no_answer, not_applied},
+    logs::effects::TransactionEffect,
+    process::{
+        abilities::ProgramNeeds,
+        launch::{LIBRARY_SHARE, ProgramOptions, StartProgram},
+        protocol::{Handshake, Process},
+        supervisor::Supervisor,
+    },
+    request::execute,
+    transaction_steps::{no_answer, not_applied},
 };
 use futures::future::BoxFuture;
 use histories::{Mode, Operation, Seen, Step};

@@ -24,14 +24,15 @@ mod fate;
 
 use crate::attempts::AttemptLog;
 use crate::direct::DirectTransactions;
+use crate::request::execute;
 use crate::shared_client::SharedClient;
 use crate::tikv::{crate_config, line};
+use crate::transaction_steps::{TransactionalOptions, appended, no_answer, not_applied, seen};
 use crate::{Cause, ClientError, OpenTransaction, RawKv, Reply, RequestOutcome, Security};
 use fate::{CommitCause, Protocol, fate};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use histories::{Answer, Committed, Key, Mode, Operation, Seen, Step, Value};
-use proto::kvrpcpb::ApiVersion;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -46,24 +47,6 @@ const ROLLBACK_WITHIN: Duration = Duration::from_secs(5);
 const REMOVAL_WITHIN: Duration = Duration::from_secs(5);
 /// The time for which the crate's pessimistic locks last.
 const LOCKS_LAST: Duration = Duration::from_secs(20);
-/// The character between the elements of a list.
-const BETWEEN: u8 = b' ';
-
-/// Options of transactions.
-#[derive(Debug, Clone)]
-pub struct TransactionalOptions {
-    /// A transaction is committed once all its locks are there; the rest follows in the background.
-    pub async_commit: bool,
-    /// A transaction on one region commits in one phase.
-    pub one_phase: bool,
-    /// Keys hold lists: their elements, with spaces between them.
-    pub lists: bool,
-    /// The crate's own deadline for one RPC: a part of a transaction's, so that its retries have
-    /// room.
-    pub rpc_timeout: Duration,
-    /// The API that the cluster speaks.
-    pub api_version: ApiVersion,
-}
 
 /// The crate tikv-client as a client of transactions.
 pub struct TransactionalClient {
@@ -85,7 +68,7 @@ struct Open {
     client: Arc<TransactionClient>,
     shared: Arc<SharedClient<TransactionClient>>,
     options: Arc<TransactionalOptions>,
-    mode: Mode,
+    pub(crate) mode: Mode,
     transaction: tikv_client::Transaction,
     seen: Vec<Seen>,
     /// The keys that it wrote.
@@ -94,7 +77,7 @@ struct Open {
     met: BTreeMap<Key, bool>,
     lock_remover: Option<Arc<LockRemover>>,
     deadline: Instant,
-    log: AttemptLog,
+    pub(crate) log: AttemptLog,
 }
 
 impl TransactionalClient {
@@ -315,7 +298,7 @@ impl Open {
         });
     }
 
-    async fn steps(&mut self, mut steps: &[Step]) -> Result<(), tikv_client::Error> {
+    pub(crate) async fn steps(&mut self, mut steps: &[Step]) -> Result<(), tikv_client::Error> {
         while let Some(step) = steps.first() {
             let plain = steps.iter().take_while(|step| matches!(step, Step::Read(_))).count();
             if plain > 1 {
@@ -413,47 +396,8 @@ impl Open {
     }
 }
 
-/// Executes a transaction whose steps are all known.
-pub(crate) async fn execute(client: &dyn RawKv, request: &Operation, timeout: Duration) -> Reply {
-    let Operation::Transaction(requested) = request else {
-        let why = "a transactional client does not support raw operations";
-        let error = ClientError::new(Cause::RefusedByClient, why);
-        return not_applied(error, AttemptLog::default());
-    };
-    match client.begin(requested.mode, &requested.steps, timeout).await {
-        Ok(open) => open.commit(Vec::new()).await,
-        Err(reply) => reply,
-    }
-}
-
-/// The value of a key as a history has it.
-pub(crate) fn seen(value: Option<Value>, is_list: bool) -> Seen {
-    match value {
-        Some(list) if is_list => {
-            Seen::List(list.split(|byte| *byte == BETWEEN).map(<[u8]>::to_vec).collect())
-        }
-        value => Seen::Value(value),
-    }
-}
-
-/// A list with one more element.
-pub(crate) fn appended(list: Option<Value>, element: &Value) -> Value {
-    match list {
-        Some(list) => [list.as_slice(), &[BETWEEN], element].concat(),
-        None => element.clone(),
-    }
-}
-
-pub(crate) fn not_applied(error: ClientError, log: AttemptLog) -> Reply {
-    Reply { outcome: RequestOutcome::NotApplied(error), attempts: log.finish() }
-}
-
 fn error_of(error: &tikv_client::Error) -> ClientError {
     ClientError::new(Cause::of_tikv_client(error), line(error))
-}
-
-pub(crate) fn no_answer() -> ClientError {
-    ClientError::new(Cause::Deadline, "no response within the deadline")
 }
 
 fn panicked() -> ClientError {

@@ -1,6 +1,7 @@
 //! Decides an async commit whose client is gone: it is committed if every key is locked.
 
-use super::{calls::Session, refused};
+use super::calls::Session;
+use super::errors::refused;
 use crate::{Cause, ClientError};
 use histories::Key;
 use proto::kvrpcpb::{CheckSecondaryLocksRequest, LockInfo};

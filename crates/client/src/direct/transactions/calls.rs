@@ -4,11 +4,12 @@
 //! Every transactional request may arrive twice without harm, unlike raw writes. A retry says that
 //! it is one. Nothing here ends by itself: the caller has a deadline.
 
-use super::{DirectTransactions, features::TransactionEffect, request_log};
+use super::client::DirectTransactions;
 use crate::{
     Cause, ReadFrom, RegionErrorKind,
     attempts::AttemptLog,
     direct::{Connection, Refusal, Route, unary},
+    logs::{effects::TransactionEffect, requests},
 };
 use futures::future::{BoxFuture, join_all};
 use histories::Key;
@@ -145,7 +146,7 @@ impl DirectTransactions {
 impl Session {
     pub(super) fn new(client: &DirectTransactions, options: Options) -> Self {
         let client = client.itself.upgrade().expect("the caller holds the client");
-        Self { client, options, log: AttemptLog::default(), caller: request_log::caller() }
+        Self { client, options, log: AttemptLog::default(), caller: requests::caller() }
     }
 
     pub(super) fn has(&self, option: TransactionOption) -> bool {

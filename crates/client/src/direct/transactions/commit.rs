@@ -5,32 +5,22 @@
 //! commit the last lock did, at a timestamp that the stores chose. The rest runs in the background.
 
 use super::{
-    Open,
     abandoning::Stop,
     buffer::Entry,
     calls::{Session, Tries},
-    features::TransactionEffect,
+    errors::refused,
+    open::{Cleanup, Open},
     prewrite::Locked,
-    refused,
 };
-use crate::{
-    Cause, ClientError, OpenTransaction, Reply, RequestOutcome,
-    transactions::{no_answer, not_applied},
-};
+use crate::logs::effects::TransactionEffect;
+use crate::transaction_steps::{no_answer, not_applied};
+use crate::{Cause, ClientError, OpenTransaction, Reply, RequestOutcome};
 use futures::future::BoxFuture;
 use histories::{Answer, Committed, Key, Mode, Seen, Step};
 use proto::kvrpcpb::{BatchRollbackRequest, CommitRequest, CommitRole};
 use std::sync::atomic::Ordering;
 use tokio::time::timeout_at;
 use transactions::TransactionOption;
-
-/// The locks that a failed transaction must remove.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Cleanup {
-    PessimisticLocks,
-    /// Prewrites were sent, which may still arrive.
-    AllLocks,
-}
 
 impl OpenTransaction for Open {
     fn seen(&self) -> &[Seen] {

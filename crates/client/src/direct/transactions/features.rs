@@ -9,6 +9,8 @@ use rand_chacha::ChaCha8Rng;
 use std::{collections::BTreeMap, ops::RangeInclusive, time::Duration};
 use transactions::{Options, TransactionOption};
 
+use crate::logs::effects::TransactionEffect;
+
 /// The longest time by which a late request is delayed.
 pub const LATE_BY_MAX: Duration = Duration::from_secs(2);
 /// The TTL of the locks of a transaction that stalls or sends heartbeats.
@@ -32,25 +34,6 @@ pub struct TransactionFeatures {
     pub late_requests: bool,
     /// The seed of all choices.
     pub seed: u64,
-}
-
-/// An observed effect of a feature.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum TransactionEffect {
-    /// A store granted a lock in spite of a newer version.
-    LockedWithConflict,
-    /// A store extended the TTL of a primary lock.
-    Heartbeat,
-    /// A store made an async or one-phase commit fall back to two phases.
-    Fallback,
-    /// A transaction stalled for longer than the TTL of its locks.
-    Stall,
-    /// A running transaction found that another one had removed its lock.
-    RolledBackByOther,
-    /// A store executed a request that its sender had given up on.
-    LateRequest,
-    /// An option changed a request.
-    Used(TransactionOption),
 }
 
 /// How a transaction treats the TTL of its locks.

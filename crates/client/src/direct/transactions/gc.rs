@@ -5,11 +5,12 @@
 //! stores poll it.
 
 use super::{
-    Backoff, DirectTransactions,
+    Backoff,
     calls::Session,
+    client::DirectTransactions,
+    errors::refused,
     locks::{Status, is_pessimistic, status_request, unshared},
     ranges::BATCH,
-    refused,
 };
 use crate::{Cause, ClientError};
 use futures::{FutureExt, future::BoxFuture};

@@ -1,10 +1,12 @@
 //! Heartbeats, which extend the TTL of a transaction's primary lock while it runs.
 
 use super::{
-    MANAGED_TTL, Open,
+    MANAGED_TTL,
     calls::Session,
-    features::{Pace, SHORT_TTL, TransactionEffect},
+    features::{Pace, SHORT_TTL},
+    open::Open,
 };
+use crate::logs::effects::TransactionEffect;
 use histories::Key;
 use proto::kvrpcpb::{TxnHeartBeatRequest, TxnStatus};
 use tokio::{task::JoinSet, time::sleep};

@@ -4,11 +4,10 @@
 //! the same way. Asking about a transaction whose locks have expired rolls it back. For an async
 //! commit all keys decide together (`async_recovery`).
 
-use super::{DirectTransactions, calls::Session, refused};
+use super::{calls::Session, client::DirectTransactions, errors::refused};
 use crate::ClientError;
 use futures::{StreamExt, stream};
 use histories::Key;
-use parking_lot::Mutex;
 use proto::{
     keys::{KeyMode, physical_ms},
     kvrpcpb::{
@@ -23,9 +22,6 @@ use transactions::{Options, TransactionOption};
 const DECIDED_MAX: usize = 2048;
 /// The locks of a transaction with this many keys in a region are resolved for the whole region.
 const LARGE_TRANSACTION: u64 = 512;
-
-/// The commit timestamps of transactions by their start timestamps; 0 = rolled back.
-pub(super) type DecidedTransactions = Mutex<BTreeMap<u64, u64>>;
 
 /// Who met the locks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

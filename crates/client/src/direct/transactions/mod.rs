@@ -14,11 +14,14 @@ mod abandoning;
 mod async_recovery;
 mod buffer;
 mod calls;
+mod client;
 mod commit;
+mod errors;
 mod features;
 mod gc;
 mod heartbeat;
 mod locks;
+mod open;
 mod pessimistic;
 mod pipelined;
 mod prewrite;
@@ -26,138 +29,43 @@ mod range_delete;
 mod ranges;
 mod reads;
 mod relay;
-mod request_log;
 mod request_summary;
 mod scan;
 mod statements;
 mod wait_log;
 
-use super::{ChangeFeed, DirectClient};
-use crate::{
-    Cause, ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, ScriptClient,
-    TransactionalOptions,
-    transactions::{execute, no_answer, not_applied},
-};
+use crate::logs::effects::TransactionEffect;
+use crate::logs::relocks::RelockLog;
+use crate::logs::requests::RequestLog;
+use crate::logs::waits::WaitLog;
+use crate::request::execute;
+use crate::transaction_steps::{no_answer, not_applied};
+use crate::{Cause, ClientError, OpenTransaction, RawKv, ReplicaReads, Reply, ScriptClient};
 pub use abandoning::Abandoning;
 use buffer::Buffer;
 use calls::{Backoff, Session};
-use features::{Features, Pace, SHORT_TTL};
-pub use features::{LATE_BY_MAX, TransactionEffect, TransactionFeatures};
+pub use client::DirectTransactions;
+use features::Pace;
+pub use features::{LATE_BY_MAX, TransactionFeatures};
 use futures::future::BoxFuture;
-use histories::{Key, Mode, Operation, Seen, Step};
-use proto::{
-    keys::{KeyMode, composed},
-    kvrpcpb::KeyError,
-    pdpb::Timestamp,
-};
+use histories::{Key, Mode, Operation, Step};
+use open::{Cleanup, Flushed, Locking, Open};
+use proto::{keys::composed, pdpb::Timestamp};
 use reads::Snapshot;
-pub use request_log::{RequestLog, called_by};
 use std::{
-    sync::{
-        Arc, OnceLock, Weak,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Arc, atomic::AtomicBool},
     time::Duration,
 };
-use tokio::{
-    task::JoinSet,
-    time::{Instant, timeout_at},
-};
+use tokio::time::{Instant, timeout_at};
 use transactions::{Options, Script, TransactionOption};
-pub use wait_log::WaitLog;
 
-/// The time for which locks outlast their transaction, so that none expires under it.
-const LOCKS_OUTLAST: Duration = Duration::from_secs(1);
 /// client-go's TTL of prewrites, and of the locks that heartbeats extend.
 const DEFAULT_TTL: Duration = Duration::from_secs(3);
 const MANAGED_TTL: Duration = Duration::from_secs(20);
 /// The deadline of a script, which its caller ends.
 const FOREVER: Duration = Duration::from_hours(24 * 365);
 
-/// The direct client's transactions.
-#[derive(Debug)]
-pub struct DirectTransactions {
-    client: DirectClient,
-    options: TransactionalOptions,
-    abandoning: Arc<Abandoning>,
-    features: Arc<Features>,
-    decided: locks::DecidedTransactions,
-    logger: OnceLock<wait_log::Logger>,
-    /// The feed whose record gets the repeated locks. Its end must not wait for this client.
-    feed: OnceLock<Weak<ChangeFeed>>,
-    /// For background tasks.
-    itself: Weak<Self>,
-}
-
-/// A transaction that has begun.
-#[derive(Debug)]
-struct Open {
-    session: Session,
-    mode: Mode,
-    start_ts: u64,
-    /// The timestamp as of which pessimistic locks were taken; 0 = there are none.
-    for_update_ts: u64,
-    began: Instant,
-    deadline: Instant,
-    /// The key whose commit decides; `None` = nothing was locked yet.
-    primary: Option<Key>,
-    buffer: Buffer,
-    snapshot: Snapshot,
-    locking: pessimistic::Locking,
-    flushed: pipelined::Flushed,
-    pace: Pace,
-    heartbeats: Option<(Key, JoinSet<()>)>,
-    seen: Vec<Seen>,
-    cleanup: commit::Cleanup,
-    /// True while the transaction may be committed. Concurrent prewrites share it.
-    may_be_committed: AtomicBool,
-}
-
 impl DirectTransactions {
-    /// Transactions over a client with its own connections and region cache.
-    pub fn new(
-        client: DirectClient,
-        options: TransactionalOptions,
-        abandoning: Arc<Abandoning>,
-    ) -> Arc<Self> {
-        Self::with_features(client, options, abandoning, TransactionFeatures::default())
-    }
-
-    /// Like [`Self::new`], with optional behaviour.
-    pub fn with_features(
-        mut client: DirectClient,
-        options: TransactionalOptions,
-        abandoning: Arc<Abandoning>,
-        features: TransactionFeatures,
-    ) -> Arc<Self> {
-        // Routes are asked by encoded keys here.
-        client.decodes_bounds = false;
-        client.options.api_version = options.api_version;
-        Arc::new_cyclic(|itself| Self {
-            client,
-            options,
-            abandoning,
-            features: Arc::new(Features::new(features)),
-            decided: locks::DecidedTransactions::default(),
-            logger: OnceLock::new(),
-            feed: OnceLock::new(),
-            itself: itself.clone(),
-        })
-    }
-
-    /// Draws the options of a workload's transaction from those that the stores are known to have.
-    fn draw_options(&self, steps: &[Step]) -> Options {
-        let mut options = self.features.options();
-        options.retain(|option| self.client.support().has(*option));
-        options.extend(self.options.async_commit.then_some(TransactionOption::AsyncCommit));
-        options.extend(self.options.one_phase.then_some(TransactionOption::OnePc));
-        // A scan would miss the flushed writes.
-        if steps.iter().any(|step| matches!(step, Step::Scan(_))) {
-            options.remove(&TransactionOption::Pipelined);
-        }
-        options
-    }
-
     /// Takes a start timestamp. The pace is drawn unless it is given.
     async fn open(
         &self,
@@ -185,12 +93,12 @@ impl DirectTransactions {
             deadline,
             primary: None,
             buffer: Buffer::default(),
-            locking: pessimistic::Locking::default(),
-            flushed: pipelined::Flushed::default(),
+            locking: Locking::default(),
+            flushed: Flushed::default(),
             pace: pace.unwrap_or_else(|| self.features.pace(start_ts)),
             heartbeats: None,
             seen: Vec::new(),
-            cleanup: commit::Cleanup::PessimisticLocks,
+            cleanup: Cleanup::PessimisticLocks,
             may_be_committed: AtomicBool::new(false),
         })
     }
@@ -227,8 +135,8 @@ impl RawKv for Arc<DirectTransactions> {
         self.client.log_requests(log);
     }
 
-    fn log_relocks(&self, feed: &Arc<ChangeFeed>) {
-        self.feed.get_or_init(|| Arc::downgrade(feed));
+    fn log_relocks(&self, log: Arc<dyn RelockLog>) {
+        self.relock_log.get_or_init(|| Arc::downgrade(&log));
     }
 
     fn execute<'a>(&'a self, request: &'a Operation, timeout: Duration) -> BoxFuture<'a, Reply> {
@@ -291,45 +199,9 @@ impl Open {
         let (deadline, statements) = (self.deadline, self.drawn_statements(steps));
         timeout_at(deadline, self.execute(statements)).await.unwrap_or_else(|_| Err(no_answer()))
     }
-
-    /// The life of a lock, which counts from the transaction's start. `usual` is client-go's.
-    fn lock_ttl_ms(&self, usual: Duration) -> u64 {
-        let ttl = match self.pace {
-            Pace::Normal => self.deadline - self.began + LOCKS_OUTLAST,
-            Pace::KeptAlive | Pace::Stalling => self.began.elapsed() + SHORT_TTL,
-            Pace::ClientGo => self.began.elapsed() + usual,
-        };
-        ttl.as_millis() as u64
-    }
-
-    fn set_may_be_committed(&self, may_be: bool) {
-        self.may_be_committed.store(may_be, Ordering::Relaxed);
-    }
 }
 
 /// A time as a difference of timestamps.
 fn span(time: Duration) -> u64 {
     composed(&Timestamp { physical: time.as_millis() as i64, ..Default::default() })
-}
-
-/// A key as the workload knows it.
-fn shown(key: &[u8]) -> String {
-    let own = key.strip_prefix(&KeyMode::Transactional.prefix()).unwrap_or(key);
-    String::from_utf8_lossy(own).into_owned()
-}
-
-/// An error in the words of the store that refused a key.
-fn refused(error: &KeyError) -> ClientError {
-    let why = if let Some(conflict) = &error.conflict {
-        format!("{} was written since the transaction began", shown(&conflict.key))
-    } else if let Some(exists) = &error.already_exist {
-        format!("{} already exists", shown(&exists.key))
-    } else if let Some(deadlock) = &error.deadlock {
-        format!("deadlock on {}", shown(&deadlock.lock_key))
-    } else if error.retryable.is_empty() && error.abort.is_empty() {
-        format!("{error:?}")
-    } else {
-        format!("{}{}", error.retryable, error.abort)
-    };
-    ClientError::new(Cause::StoreMessage, why)
 }

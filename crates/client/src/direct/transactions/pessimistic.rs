@@ -6,17 +6,18 @@
 //! each such lock, so that a lost lock which a late request put back is noticed.
 
 use super::{
-    Backoff, MANAGED_TTL, Open,
+    Backoff, MANAGED_TTL,
     buffer::Lock,
     calls::{Session, Tries},
-    features::{Pace, TransactionEffect},
+    errors::{refused, shown},
+    features::Pace,
     locks::{Resolver, locks_in},
-    refused, shown,
+    open::{Granted, Locking, Open},
 };
+use crate::logs::effects::TransactionEffect;
 use crate::{Cause, ClientError};
 use futures::future::{BoxFuture, join_all};
 use histories::{Key, Value};
-use parking_lot::Mutex;
 use proto::kvrpcpb::{
     Assertion, Mutation, Op, PessimisticLockKeyResultType as ResultType, PessimisticLockRequest,
     PessimisticLockResponse, PessimisticLockWakeUpMode, PessimisticRollbackRequest,
@@ -43,36 +44,6 @@ pub(super) enum Purpose {
     /// The store locks the key only if it has a value.
     IfExists,
     Share,
-}
-
-/// The locks of the current statement.
-#[derive(Debug, Default)]
-pub(super) struct Locking {
-    /// The fair locks of this attempt, and those of the last one that were not needed again yet.
-    current: BTreeMap<Key, Granted>,
-    previous: BTreeMap<Key, Granted>,
-    /// True if this attempt chose the primary key; and the key that the last attempt chose.
-    chose_primary: bool,
-    previous_primary: Option<Key>,
-    /// The newest timestamp at which a store granted a lock.
-    pub(super) newest_ts: u64,
-    /// Every key for which a lock was requested.
-    pub(super) requested: BTreeSet<Key>,
-    /// The keys of this statement that must have no value, whatever the purpose of the others is.
-    inserted: BTreeSet<Key>,
-    /// The values of the keys that were locked ahead of their statements.
-    pub(super) ahead: BTreeMap<Key, Option<Value>>,
-    /// With a change feed, the timestamp of the last lock that was granted on each key.
-    granted_at: Mutex<BTreeMap<Key, u64>>,
-}
-
-#[derive(Debug, Clone, Default)]
-struct Granted {
-    exists: Option<bool>,
-    /// The value, if the store returned it.
-    value: Option<Value>,
-    at: u64,
-    has_conflict: bool,
 }
 
 /// Why an attempt failed.
@@ -446,11 +417,13 @@ impl Open {
     /// Records the keys that this transaction had locked before, since a store's change feed may
     /// keep the value that they had then.
     fn record_relocks(&self, granted: &BTreeMap<Key, Granted>) {
-        let Some(feed) = self.session.client.feed.get().and_then(Weak::upgrade) else { return };
+        let Some(log) = self.session.client.relock_log.get().and_then(Weak::upgrade) else {
+            return;
+        };
         let mut granted_at = self.locking.granted_at.lock();
         for (key, lock) in granted {
             if let Some(locked_ts) = granted_at.insert(key.clone(), lock.at) {
-                feed.record_relock(key, self.start_ts, locked_ts);
+                log.record_relock(key, self.start_ts, locked_ts);
             }
         }
     }

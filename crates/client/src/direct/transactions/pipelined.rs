@@ -5,12 +5,13 @@
 //! are resolved region by region.
 
 use super::{
-    Backoff, MANAGED_TTL, Open,
+    Backoff, MANAGED_TTL,
     buffer::{Change, Entry},
     calls::{Session, Tries},
+    errors::refused,
     features::Pace,
     locks::{Resolver, locks_in},
-    refused,
+    open::Open,
 };
 use crate::{Cause, ClientError, direct::unary};
 use futures::future::{BoxFuture, try_join_all};
@@ -19,28 +20,12 @@ use proto::kvrpcpb::{
     AssertionLevel, BroadcastTxnStatusRequest, BroadcastTxnStatusResponse, BufferBatchGetRequest,
     FlushRequest, ResolveLockRequest, TxnStatus,
 };
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::{collections::BTreeMap, time::Duration};
 use tokio::time::{sleep, timeout};
 use transactions::TransactionOption;
 
 /// The time for which stores must still know the status of a transaction whose locks are gone.
 const GRACE_PERIOD: Duration = Duration::from_secs(5);
-
-/// What a transaction has flushed.
-#[derive(Debug, Default)]
-pub(super) struct Flushed {
-    keys: BTreeSet<Key>,
-    generation: u64,
-}
-
-impl Flushed {
-    pub(super) fn has(&self, key: &Key) -> bool {
-        self.keys.contains(key)
-    }
-}
 
 impl Open {
     pub(super) fn is_pipelined(&self) -> bool {

@@ -4,14 +4,16 @@
 //! only if no other copy of the request can have succeeded, or can still.
 
 use super::{
-    Backoff, DEFAULT_TTL, Open,
+    Backoff, DEFAULT_TTL,
     buffer::Entry,
     calls::Tries,
-    commit::Cleanup,
-    features::{Pace, TransactionEffect},
+    errors::refused,
+    features::Pace,
     locks::{Resolver, locks_in},
-    refused, span,
+    open::{Cleanup, Open},
+    span,
 };
+use crate::logs::effects::TransactionEffect;
 use crate::{Cause, ClientError};
 use futures::future::{BoxFuture, try_join_all};
 use histories::{Key, Mode};

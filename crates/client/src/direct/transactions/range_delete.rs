@@ -5,10 +5,11 @@
 //! else. Requests are retried forever, so the caller sets a deadline.
 
 use super::{
-    Backoff, DEFAULT_TTL, DirectTransactions,
+    Backoff, DEFAULT_TTL,
     calls::{Call, Session, Tries},
+    client::DirectTransactions,
+    errors::refused,
     reads::Snapshot,
-    refused,
 };
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, Value, jsonl::Text};

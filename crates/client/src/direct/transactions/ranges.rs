@@ -5,10 +5,11 @@
 //! so the caller sets a deadline.
 
 use super::{
-    Backoff, DirectTransactions,
+    Backoff,
     calls::{Call, Session},
+    client::DirectTransactions,
+    errors::refused,
     locks::{Resolver, unshared},
-    refused,
 };
 use crate::{ClientError, RawKv, RequestOutcome};
 use futures::{FutureExt, future::BoxFuture};

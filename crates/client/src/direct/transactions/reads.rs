@@ -6,8 +6,8 @@
 use super::{
     Backoff,
     calls::Session,
+    errors::refused,
     locks::{Resolver, locks_in},
-    refused,
 };
 use crate::{ClientError, ReadFrom};
 use histories::{Key, Value};

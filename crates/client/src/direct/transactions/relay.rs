@@ -3,8 +3,8 @@
 //! The caller sets a deadline.
 
 use super::{
-    DirectTransactions,
     calls::Session,
+    client::DirectTransactions,
     locks::{Resolver, unshared},
 };
 use crate::{

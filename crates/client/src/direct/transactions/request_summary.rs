@@ -1,9 +1,11 @@
-//! Reduces transactional messages to what [`transactions::requests`] keeps of them.
+//! Reduces transactional messages to what [`transactions::requests`] keeps of them, and logs that.
 //!
 //! Scans and range deletes name no key, and are left out.
 
-use super::calls::Call;
+use super::calls::{Call, Session};
 use crate::RegionErrorKind;
+use crate::logs::requests::InFlight;
+use futures::future::BoxFuture;
 use histories::{Key, jsonl::Text};
 use proto::{
     errorpb,
@@ -11,6 +13,8 @@ use proto::{
     kvrpcpb::{self as kv, ApiVersion, KeyError, Mutation, Op},
 };
 use std::any::Any;
+use tokio::time::Instant;
+use tonic::Status;
 use transactions::requests::{Action, Caller, Request, Response};
 
 /// Returns a request without times or response, once for each transaction that it is about.
@@ -201,6 +205,35 @@ fn rejection(error: &KeyError, api: ApiVersion) -> Response {
     ];
     let reason = reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason));
     Response::Rejected(reason.unwrap_or("aborted").into())
+}
+
+impl Session {
+    /// Returns `send(request)`, which is also recorded if the client has a log.
+    pub(super) fn recorded<C, F>(
+        &self,
+        mut request: C,
+        send: impl FnOnce(C) -> F,
+    ) -> BoxFuture<'static, Result<C::Answer, Status>>
+    where
+        C: Call,
+        F: Future<Output = Result<C::Answer, Status>> + Send + 'static,
+    {
+        let Some(log) = self.client.client.request_log.get().cloned() else {
+            return Box::pin(send(request));
+        };
+        let api = self.client.options.api_version;
+        let requests = of_request(&mut request, self.caller, api);
+        let sending = send(request);
+        Box::pin(async move {
+            // A late request is sent only when it is first polled.
+            let mut in_flight = InFlight { log, requests, sent: Instant::now() };
+            let answer = sending.await?;
+            for request in &mut in_flight.requests {
+                request.response = of_answer(&answer, api);
+            }
+            Ok(answer)
+        })
+    }
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
 //! Range reads of a transaction, forward and reverse, one region after the other.
 
 use super::{
-    Backoff, Open,
+    Backoff,
     buffer::Change,
     calls::Session,
+    errors::refused,
     features::Pace,
     locks::{Resolver, locks_in},
+    open::Open,
     reads::Snapshot,
-    refused,
 };
 use crate::ClientError;
 use histories::{Key, Scan, Value};

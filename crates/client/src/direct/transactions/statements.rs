@@ -1,15 +1,15 @@
 //! Executes statements: reads go to the snapshot, writes to the buffer, locks to the stores.
 
 use super::{
-    Open,
     buffer::{Change, Entry, Lock},
+    errors::shown,
+    open::Open,
     pessimistic::Purpose,
-    shown,
 };
 use crate::{
     Cause, ClientError,
     keyspace::prefixed_step,
-    transactions::{appended, seen},
+    transaction_steps::{appended, seen},
 };
 use histories::{Key, Mode, Seen, Step, Value};
 use proto::{keys::KeyMode, kvrpcpb::ApiVersion};

@@ -4,35 +4,21 @@
 //! never ends be told from an impatient client.
 
 use super::calls::Call;
+use crate::logs::waits::WaitLog;
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Key, jsonl::Text};
-use parking_lot::Mutex;
 use proto::kvrpcpb::{
     BatchRollbackRequest, BatchRollbackResponse, CommitRequest, CommitResponse,
     PessimisticLockKeyResultType, PessimisticLockRequest, PessimisticLockResponse,
     PessimisticLockWakeUpMode, PessimisticRollbackRequest, PessimisticRollbackResponse,
     PrewriteRequest, PrewriteResponse, WaitForEntry,
 };
-use std::{any::Any, collections::BTreeMap, fmt, sync::Arc, time::Duration};
+use std::{any::Any, sync::Arc, time::Duration};
 use tokio::time::timeout;
 use tonic::Status;
-use transactions::evidence::{Edge, KEPT_OPEN_MS, LockRecord, Release, Sent, Wait, WaitEnd};
+use transactions::evidence::{Edge, KEPT_OPEN_MS, Release, Sent, Wait, WaitEnd};
 
 type Sending<T> = BoxFuture<'static, Result<T, Status>>;
-
-/// The requests of a run's libraries that the history does not have yet.
-pub struct WaitLog {
-    now_ns: Box<dyn Fn() -> u64 + Send + Sync>,
-    state: Mutex<State>,
-}
-
-#[derive(Default)]
-struct State {
-    ended: LockRecord,
-    open: BTreeMap<u64, Wait>,
-    requests: u64,
-    libraries: u32,
-}
 
 /// One library's access to the log.
 #[derive(Debug, Clone)]
@@ -41,52 +27,8 @@ pub(super) struct Logger {
     library: u32,
 }
 
-impl fmt::Debug for WaitLog {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("WaitLog")
-    }
-}
-
-impl WaitLog {
-    /// A log on the history's clock.
-    pub fn new(now_ns: impl Fn() -> u64 + Send + Sync + 'static) -> Arc<Self> {
-        Arc::new(Self { now_ns: Box::new(now_ns), state: Mutex::default() })
-    }
-
-    /// Takes the requests that have ended.
-    pub fn take(&self) -> LockRecord {
-        std::mem::take(&mut self.state.lock().ended)
-    }
-
-    /// Takes the open requests too.
-    pub fn take_last(&self) -> LockRecord {
-        let State { ended, open, .. } = &mut *self.state.lock();
-        for (_, mut wait) in std::mem::take(open) {
-            wait.request.ended_ns = (self.now_ns)();
-            ended.waits.push(wait);
-        }
-        LockRecord { is_last: true, ..std::mem::take(ended) }
-    }
-
-    fn open(&self, mut wait: Wait) -> u64 {
-        let State { open, requests, .. } = &mut *self.state.lock();
-        wait.request.sent_ns = (self.now_ns)();
-        *requests += 1;
-        open.insert(*requests, wait);
-        *requests
-    }
-
-    fn close(&self, number: u64, end: WaitEnd) {
-        let State { ended, open, .. } = &mut *self.state.lock();
-        if let Some(mut wait) = open.remove(&number) {
-            wait.request.ended_ns = (self.now_ns)();
-            ended.waits.push(Wait { end, ..wait });
-        }
-    }
-}
-
 impl Logger {
-    pub(super) fn new(log: &Arc<WaitLog>) -> Self {
+    pub(crate) fn new(log: &Arc<WaitLog>) -> Self {
         let libraries = &mut log.state.lock().libraries;
         *libraries += 1;
         Self { log: Arc::clone(log), library: *libraries }

@@ -1,11 +1,11 @@
 //! One process of a client program: its handshake, and the lines to and from it.
 
 use super::{
-    LIBRARY_SHARE, Program, ProgramOptions,
     abilities::{Abilities, CommonAbilities, ProgramNeeds, RawAbilities},
-    supervisor::ChildProcess,
-    support::HandshakeError,
+    excerpt::excerpt,
+    launch::{ChildProcess, LIBRARY_SHARE, Program, ProgramOptions},
 };
+use HandshakeError::{Failed, Rejected, Unsupported};
 use proto::kvrpcpb::ApiVersion;
 use serde::Deserialize;
 use serde_json::json;
@@ -24,31 +24,31 @@ const REPLY_BYTES_MAX: u64 = 64 << 20;
 
 /// The first line to a process, and what its response must offer.
 #[derive(Clone)]
-pub(super) struct Handshake {
+pub(crate) struct Handshake {
     line: serde_json::Value,
     is_scheduled: bool,
     /// `None` for raw operations.
     needs: Option<ProgramNeeds>,
-    pub(super) log: PathBuf,
+    pub(crate) log: PathBuf,
 }
 
-pub(super) struct Process {
-    pub(super) requests: Requests,
-    pub(super) replies: Replies,
-    pub(super) abilities: Abilities,
-    pub(super) running: Box<dyn Any + Send>,
+pub(crate) struct Process {
+    pub(crate) requests: Requests,
+    pub(crate) replies: Replies,
+    pub(crate) abilities: Abilities,
+    pub(crate) running: Box<dyn Any + Send>,
     /// True if it has received a whole request, and has not responded.
-    pub(super) owes_response: bool,
+    pub(crate) owes_response: bool,
     /// True if it has ever reported an error for a raw operation.
-    pub(super) has_failed: bool,
+    pub(crate) has_failed: bool,
     has_closed_pipe: bool,
 }
 
 /// A process's stdin.
-pub(super) struct Requests(Box<dyn AsyncWrite + Send + Unpin>);
+pub(crate) struct Requests(Box<dyn AsyncWrite + Send + Unpin>);
 
 /// A process's stdout.
-pub(super) struct Replies(BufReader<Box<dyn AsyncRead + Send + Unpin>>);
+pub(crate) struct Replies(BufReader<Box<dyn AsyncRead + Send + Unpin>>);
 
 /// The program's response to its first line.
 #[derive(Deserialize)]
@@ -60,7 +60,7 @@ enum Ready {
 
 impl Handshake {
     /// Version 2 keeps all fields of version 1, so that older programs get as far as their response.
-    pub(super) fn new(options: &ProgramOptions, needs: Option<ProgramNeeds>) -> Self {
+    pub(crate) fn new(options: &ProgramOptions, needs: Option<ProgramNeeds>) -> Self {
         let tls = options.security.as_ref();
         let tls = tls.map(|it| json!({ "ca": it.ca, "cert": it.cert, "key": it.key }));
         let is_v2 = options.api_version == ApiVersion::V2;
@@ -77,20 +77,18 @@ impl Handshake {
     }
 
     /// The same for a process behind the tester's proxy.
-    pub(super) fn scheduled(mut self) -> Self {
+    pub(crate) fn scheduled(mut self) -> Self {
         self.line["scheduled"] = true.into();
         Self { is_scheduled: true, ..self }
     }
 
     fn check(&self, response: &[u8]) -> Result<Abilities, HandshakeError> {
-        use HandshakeError::{Failed, Rejected, Unsupported};
         let protocol = match serde_json::from_slice(response) {
             Ok(Ready::Serves { protocol }) => protocol,
-            Ok(Ready::Refuses { error }) => return Err(Rejected(super::excerpt(&error))),
+            Ok(Ready::Refuses { error }) => return Err(Rejected(excerpt(&error))),
             Err(_) => return Err(Failed(not_understood(response))),
         };
-        let invalid =
-            |error| Failed(super::excerpt(&format!("{}: {error}", not_understood(response))));
+        let invalid = |error| Failed(excerpt(&format!("{}: {error}", not_understood(response))));
         let common: CommonAbilities = serde_json::from_slice(response).map_err(invalid)?;
         if self.is_scheduled {
             common.check_library().map_err(Failed)?;
@@ -121,11 +119,10 @@ impl Handshake {
     }
 
     /// Sends the first line to a new process, and checks its response.
-    pub(super) async fn exchange(
+    pub(crate) async fn exchange(
         &self,
         program: io::Result<Program>,
     ) -> Result<(Requests, Replies, Abilities, Box<dyn Any + Send>), HandshakeError> {
-        use HandshakeError::Failed;
         let refused = |error| Failed(format!("cannot start the client program: {error}"));
         let Program { requests, replies, process } = program.map_err(refused)?;
         let mut requests = Requests(requests);
@@ -143,7 +140,7 @@ impl Handshake {
 
 impl Process {
     /// Shakes hands with a new process. The error is a sentence that names its log.
-    pub(super) async fn start(
+    pub(crate) async fn start(
         program: io::Result<Program>,
         handshake: &Handshake,
     ) -> Result<Self, String> {
@@ -161,7 +158,7 @@ impl Process {
         })
     }
 
-    pub(super) async fn ask(&mut self, line: &[u8]) -> Result<Vec<u8>, String> {
+    pub(crate) async fn ask(&mut self, line: &[u8]) -> Result<Vec<u8>, String> {
         self.requests.send(line).await.inspect_err(|_| self.has_closed_pipe = true)?;
         self.owes_response = true;
         let response = self.replies.receive().await;
@@ -169,17 +166,17 @@ impl Process {
         response
     }
 
-    pub(super) fn status(&self) -> Option<ExitStatus> {
+    pub(crate) fn status(&self) -> Option<ExitStatus> {
         self.running.downcast_ref::<Box<dyn ChildProcess>>()?.status()
     }
 
-    pub(super) fn has_exited(&self) -> bool {
+    pub(crate) fn has_exited(&self) -> bool {
         self.has_closed_pipe || self.status().is_some()
     }
 }
 
 impl Requests {
-    pub(super) async fn send(&mut self, line: &[u8]) -> Result<(), String> {
+    pub(crate) async fn send(&mut self, line: &[u8]) -> Result<(), String> {
         let broken = |error: io::Error| format!("cannot write to the client program: {error}");
         self.0.write_all(&[line, b"\n"].concat()).await.map_err(broken)?;
         self.0.flush().await.map_err(broken)
@@ -187,7 +184,7 @@ impl Requests {
 }
 
 impl Replies {
-    pub(super) async fn receive(&mut self) -> Result<Vec<u8>, String> {
+    pub(crate) async fn receive(&mut self) -> Result<Vec<u8>, String> {
         let mut reply = Vec::new();
         let read = (&mut self.0).take(REPLY_BYTES_MAX).read_until(b'\n', &mut reply).await;
         read.map_err(|error| format!("cannot read from the client program: {error}"))?;
@@ -200,12 +197,26 @@ impl Replies {
     }
 }
 
-pub(super) fn not_understood(line: &[u8]) -> String {
+pub(crate) fn not_understood(line: &[u8]) -> String {
     let line = String::from_utf8_lossy(line);
     format!(
         "the client program sent an invalid response: {:?}",
         line.chars().take(80).collect::<String>()
     )
+}
+
+/// Why a process cannot be used.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum HandshakeError {
+    /// Its response is valid, and does not offer what the run needs.
+    #[error("{0}")]
+    Unsupported(String),
+    /// It responded with this error, which may mean a lack or a failure.
+    #[error("the client program reported an error: {0}")]
+    Rejected(String),
+    /// It did not start, exited, hung or violated the protocol.
+    #[error("{0}")]
+    Failed(String),
 }
 
 #[cfg(test)]

@@ -3,12 +3,9 @@
 //! A request is kept when its future ends or is dropped, so one that outlives its transaction is
 //! kept with its real response.
 
-use super::{calls::Call, calls::Session, request_summary};
-use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use std::{collections::VecDeque, fmt, sync::Arc};
 use tokio::time::Instant;
-use tonic::Status;
 use transactions::requests::{Caller, Header, Request, VERSION};
 
 /// The number of requests that are kept, and the bytes of their keys.
@@ -24,7 +21,7 @@ pub fn called_by<F: Future>(caller: Caller, work: F) -> impl Future<Output = F::
     CALLER.scope(caller, work)
 }
 
-pub(super) fn caller() -> Option<Caller> {
+pub(crate) fn caller() -> Option<Caller> {
     CALLER.try_with(|caller| *caller).ok()
 }
 
@@ -42,7 +39,7 @@ struct State {
 /// A request whose times are not yet on the history's clock, which starts after the clients.
 struct Entry {
     request: Request,
-    sent: Instant,
+    pub(crate) sent: Instant,
     ended: Instant,
 }
 
@@ -83,10 +80,10 @@ fn key_bytes(request: &Request) -> usize {
 }
 
 /// An RPC that was sent. It has several requests if it resolves several transactions.
-struct InFlight {
-    log: Arc<RequestLog>,
-    requests: Vec<Request>,
-    sent: Instant,
+pub(crate) struct InFlight {
+    pub(crate) log: Arc<RequestLog>,
+    pub(crate) requests: Vec<Request>,
+    pub(crate) sent: Instant,
 }
 
 impl Drop for InFlight {
@@ -94,35 +91,6 @@ impl Drop for InFlight {
         for request in self.requests.drain(..) {
             self.log.add(request, self.sent);
         }
-    }
-}
-
-impl Session {
-    /// Returns `send(request)`, which is also recorded if the client has a log.
-    pub(super) fn recorded<C, F>(
-        &self,
-        mut request: C,
-        send: impl FnOnce(C) -> F,
-    ) -> BoxFuture<'static, Result<C::Answer, Status>>
-    where
-        C: Call,
-        F: Future<Output = Result<C::Answer, Status>> + Send + 'static,
-    {
-        let Some(log) = self.client.client.request_log.get().cloned() else {
-            return Box::pin(send(request));
-        };
-        let api = self.client.options.api_version;
-        let requests = request_summary::of_request(&mut request, self.caller, api);
-        let sending = send(request);
-        Box::pin(async move {
-            // A late request is sent only when it is first polled.
-            let mut in_flight = InFlight { log, requests, sent: Instant::now() };
-            let answer = sending.await?;
-            for request in &mut in_flight.requests {
-                request.response = request_summary::of_answer(&answer, api);
-            }
-            Ok(answer)
-        })
     }
 }
 

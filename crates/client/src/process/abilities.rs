@@ -19,34 +19,34 @@ pub struct ProgramNeeds {
 
 /// A response to the handshake. Names that this release does not know are ignored.
 #[derive(Debug, Default, Deserialize)]
-pub(super) struct Abilities {
+pub(crate) struct Abilities {
     modes: BTreeSet<String>,
     statements: BTreeSet<String>,
     #[serde(default)]
     options: BTreeSet<String>,
     #[serde(skip)]
-    pub(super) common: CommonAbilities,
+    pub(crate) common: CommonAbilities,
     #[serde(skip)]
-    pub(super) raw: RawAbilities,
+    pub(crate) raw: RawAbilities,
 }
 
 /// The fields that a response to the handshake has in both versions.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct CommonAbilities {
+pub(crate) struct CommonAbilities {
     /// The name by which the library's known bugs are recognised.
-    pub(super) library: String,
+    pub(crate) library: String,
     /// The version by which those that upstream has fixed are ruled out.
     #[serde(rename = "library-version")]
-    pub(super) library_version: String,
-    pub(super) scheduled: bool,
-    pub(super) reset: bool,
+    pub(crate) library_version: String,
+    pub(crate) scheduled: bool,
+    pub(crate) reset: bool,
 }
 
 /// A response to the handshake of version 1.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct RawAbilities {
+pub(crate) struct RawAbilities {
     /// Without this list a program gets every operation, since it can fail one that it lacks.
     operations: Option<BTreeSet<String>>,
     /// A program would silently ignore an argument that it lacks, so there are none by default.
@@ -55,7 +55,7 @@ pub(super) struct RawAbilities {
 
 impl CommonAbilities {
     /// Rejects a library's name or version that is not a short plain word, since results and pages show it.
-    pub(super) fn check_library(&self) -> Result<(), String> {
+    pub(crate) fn check_library(&self) -> Result<(), String> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
         let version = &self.library_version;
         if version.len() > VERSION_BYTES_MAX || !version.bytes().all(|byte| byte.is_ascii_graphic())
@@ -76,7 +76,7 @@ impl CommonAbilities {
 }
 
 impl RawAbilities {
-    pub(super) fn supports(&self, name: &str) -> bool {
+    pub(crate) fn supports(&self, name: &str) -> bool {
         match name {
             "reverse" | "key_only" => self.arguments.contains(name),
             _ => self.operations.as_ref().is_none_or(|it| it.contains(name)),
@@ -84,7 +84,7 @@ impl RawAbilities {
     }
 
     /// Every workload may load keys with `put`, and its idle clients use `get`.
-    pub(super) fn checked(self) -> Result<Abilities, String> {
+    pub(crate) fn checked(self) -> Result<Abilities, String> {
         match ["get", "put"].into_iter().find(|name| !self.supports(name)) {
             Some(name) => Err(format!("the client program lacks what every run needs: {name}")),
             None => Ok(Abilities { raw: self, ..Abilities::default() }),
@@ -108,7 +108,7 @@ impl ProgramNeeds {
     }
 
     /// The needs of interleavings. They leave out `latest` and `w-unlocked` if a program lacks them.
-    pub(super) fn of_scheduler() -> Self {
+    pub(crate) fn of_scheduler() -> Self {
         let statements =
             vec!["r", "r-locked", "w", "delete", "scan", "insert", "assert-absent", "lock"];
         Self { modes: vec!["optimistic", "pessimistic"], statements, options: Options::new() }
@@ -139,12 +139,12 @@ impl ProgramNeeds {
     }
 
     /// The options that every transaction has.
-    pub(super) fn options(&self) -> &Options {
+    pub(crate) fn options(&self) -> &Options {
         &self.options
     }
 
     /// The error names all that a program lacks.
-    pub(super) fn check(&self, abilities: &Abilities, is_scheduled: bool) -> Result<(), String> {
+    pub(crate) fn check(&self, abilities: &Abilities, is_scheduled: bool) -> Result<(), String> {
         let options: Vec<&str> = self.options.iter().map(|option| option.name()).collect();
         let mut missing = BTreeSet::new();
         for (kind, needed, offered) in [
@@ -168,12 +168,12 @@ impl ProgramNeeds {
 
 impl Abilities {
     /// Returns true if the program has this mode or statement.
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.modes.contains(name) || self.statements.contains(name)
     }
 
     /// The options that the program supports, together with the statements that they bring.
-    pub(super) fn options(&self) -> Options {
+    pub(crate) fn options(&self) -> Options {
         let is_supported = |option: &TransactionOption| {
             let statement = match option {
                 TransactionOption::SharedLocks => Some("shared-lock"),

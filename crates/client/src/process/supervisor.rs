@@ -4,7 +4,8 @@
 //! deadlocks, so exits are recorded, and a few overdue processes live on until they respond. One
 //! that must not repeat its write during the run is paused until the run's last read is over.
 
-use super::process::Process;
+use super::launch::ChildProcess;
+use crate::process::protocol::Process;
 use parking_lot::Mutex;
 use std::{
     fs::File,
@@ -25,22 +26,6 @@ const OVERDUE_MAX: usize = 8;
 const EXITS_WITHIN: Duration = Duration::from_secs(2);
 const TAIL_BYTES_MAX: u64 = 4096;
 const TAIL_LINES_MAX: usize = 8;
-
-/// A process whose exit status is available. [`Program::process`](super::Program::process) may hold
-/// a `Box<dyn ChildProcess>`.
-pub trait ChildProcess: Send {
-    /// Its process ID.
-    fn id(&self) -> u32;
-
-    /// Its exit status, if it has exited.
-    fn status(&self) -> Option<ExitStatus>;
-
-    /// Stops it and its children, as SIGSTOP does.
-    fn pause(&self);
-
-    /// Lets them continue.
-    fn resume(&self);
-}
 
 /// The processes that exited with one status after their handshake, while their stdin was open.
 #[derive(Debug, Clone)]
@@ -105,7 +90,7 @@ impl Supervisor {
         self.malformed.lock().clone()
     }
 
-    pub(super) fn note_malformed(&self, why: &str) {
+    pub(crate) fn note_malformed(&self, why: &str) {
         self.malformed.lock().get_or_insert_with(|| why.to_owned());
     }
 
@@ -114,7 +99,7 @@ impl Supervisor {
         *self.overdue.lock() = Overdue::default();
     }
 
-    pub(super) fn new(log: PathBuf) -> Self {
+    pub(crate) fn new(log: PathBuf) -> Self {
         Self {
             exits: Arc::new(Exits { log, seen: Mutex::default() }),
             overdue: Mutex::default(),
@@ -123,7 +108,7 @@ impl Supervisor {
     }
 
     /// Takes a process that gave no valid response to a kind of request in time.
-    pub(super) async fn retire(&self, process: Process, request: &'static str) {
+    pub(crate) async fn retire(&self, process: Process, request: &'static str) {
         if process.has_exited() {
             return self.exits.record(process).await;
         }
@@ -135,7 +120,7 @@ impl Supervisor {
     }
 
     /// Like [`Self::retire`], but the process is paused until [`Self::resume_overdue`].
-    pub(super) async fn retire_paused(&self, process: Process, request: &'static str) {
+    pub(crate) async fn retire_paused(&self, process: Process, request: &'static str) {
         if process.has_exited() {
             return self.exits.record(process).await;
         }
