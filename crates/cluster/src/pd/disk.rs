@@ -4,10 +4,7 @@
 //! In: documents of the core. Out: the same documents, after a restart. A full disk leaves the old
 //! file and causes an error.
 
-use super::{
-    core::saved::{FORMAT, Saved, SavedRegions},
-    group::SavedLog,
-};
+use super::core::saved::{FORMAT, Saved, SavedRegions};
 use serde::{Serialize, de::DeserializeOwned};
 use std::{
     fs::{self, File},
@@ -59,16 +56,6 @@ impl Disk {
         )))
     }
 
-    /// Loads the log of a member of a group, if this directory was used by one.
-    pub fn load_log(&self) -> io::Result<Option<SavedLog>> {
-        self.read("raft.json")
-    }
-
-    /// Saves the log of a member of a group; it is on disk once this returns.
-    pub fn save_log(&self, log: &SavedLog) -> io::Result<()> {
-        self.replace("raft.json", log)
-    }
-
     /// Loads the region cache. It is only a cache: an unreadable one is left out.
     pub fn load_regions(&self) -> Option<SavedRegions> {
         match self.read::<SavedRegions>("regions.json") {
@@ -90,7 +77,7 @@ impl Disk {
         self.replace("regions.json", regions)
     }
 
-    fn read<T: DeserializeOwned>(&self, name: &str) -> io::Result<Option<T>> {
+    pub(super) fn read<T: DeserializeOwned>(&self, name: &str) -> io::Result<Option<T>> {
         let path = self.dir.join(name);
         let text = match fs::read(&path) {
             Ok(text) => text,
@@ -104,7 +91,7 @@ impl Disk {
             .map_err(|error| io::Error::other(format!("{} is corrupt: {error}", path.display())))
     }
 
-    fn replace(&self, name: &str, document: &impl Serialize) -> io::Result<()> {
+    pub(super) fn replace(&self, name: &str, document: &impl Serialize) -> io::Result<()> {
         let path = self.dir.join(name);
         let copy = self.dir.join(format!("{name}.new"));
         let write = || {

@@ -16,6 +16,8 @@
 //! A crash is a power failure here, harder than SIGKILL: data that no sync had covered may be gone.
 
 mod clock;
+mod config;
+mod connection;
 mod disk;
 mod disk_faults;
 mod faults;
@@ -29,52 +31,27 @@ pub mod truth;
 mod wire;
 mod world;
 
+pub use config::SimulationConfig;
+pub use connection::{SimulatedConnectionError, Wire};
 pub use network::{MessageCounts, NetworkCondition, NetworkNode};
 pub use store::SimulatedProcessState;
-pub use wire::{SimulatedConnectionError, Wire, pd_address, store_address};
+pub use wire::{pd_address, store_address};
 
 use crate::{
     pd::core::{Core, Now, Refusal, admin::Order, stores::Condition},
     store::node::epochs::NewestEpochs,
 };
-use cluster_settings::{
-    api_version::ApiVersion, defects::Defects, profile::Profile, read_mode::ReadMode,
-};
 use parking_lot::{Mutex, MutexGuard};
 use placement::PdInput;
 use proto::{metapb, pdpb::CheckPolicy};
-use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
+use std::{fmt, sync::Arc, time::Duration};
 use tokio::{
     sync::{Notify, oneshot},
     time::{Instant, sleep, sleep_until, timeout},
 };
+use truth::{Misbehaviour, Truth};
 use wire::{Broken, CallResult, SimulatedCall};
 use world::World;
-
-/// The inputs that determine a simulation, apart from faults and calls.
-#[derive(Debug, Clone)]
-pub struct SimulationConfig {
-    /// The number of stores.
-    pub stores: u32,
-    /// The initial number of replicas of a region.
-    pub replicas: u32,
-    /// The number of PDs, which are one group if there are several.
-    pub pds: u32,
-    /// The cluster's time scale.
-    pub profile: Profile,
-    /// The way in which leaders ensure that they still lead before they answer a read.
-    pub read: ReadMode,
-    /// The defects of stores, by id; ids are the stores' numbers.
-    pub defects: BTreeMap<u64, Defects>,
-    /// The seed of all randomness.
-    pub seed: u64,
-    /// The number of applied entries that stay in a log: a small number makes snapshots frequent.
-    pub log_entries_kept: u64,
-    /// The number of keys above which a region is split.
-    pub region_max_keys: Option<u64>,
-    /// The API that clients must speak.
-    pub api_version: ApiVersion,
-}
 
 /// A region as PD knows it.
 #[derive(Debug, Clone, PartialEq)]
@@ -302,5 +279,29 @@ const FAR_US: u64 = 1 << 50;
 impl fmt::Debug for Simulation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Simulation").finish_non_exhaustive()
+    }
+}
+
+impl Simulation {
+    /// Keeps the stores' misbehaviour from now on.
+    pub fn keep_truth(&self) {
+        self.world().truth = Some(Truth::default());
+    }
+
+    /// Takes the present time on the history's clock.
+    pub fn date_truth(&self, history_ns: u64) {
+        let start_ns = (self.now_us() * 1_000).saturating_sub(history_ns);
+        if let Some(truth) = &mut self.world().truth {
+            truth.start_ns = start_ns;
+        }
+    }
+
+    /// Returns what was kept, in order of time.
+    pub fn take_truth(&self) -> Vec<Misbehaviour> {
+        let Truth { mut all, start_ns, .. } = self.world().truth.take().unwrap_or_default();
+        for it in &mut all {
+            it.at_ns = it.at_ns.saturating_sub(start_ns);
+        }
+        all
     }
 }

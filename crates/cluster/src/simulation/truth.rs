@@ -3,7 +3,7 @@
 //! A store reports what its defects did. Whether a read was stale, or a vote the second one, takes
 //! the view of the whole world.
 
-use super::{Simulation, store::SimulatedStore};
+use super::store::SimulatedStore;
 pub use crate::store::node::deviations::Act;
 use crate::store::node::deviations::Deviation;
 use serde::{Deserialize, Serialize};
@@ -35,9 +35,9 @@ impl Misbehaviour {
 
 #[derive(Debug, Default)]
 pub(super) struct Truth {
-    all: Vec<Misbehaviour>,
+    pub(super) all: Vec<Misbehaviour>,
     /// The world's time at the start of the history.
-    start_ns: u64,
+    pub(super) start_ns: u64,
     /// The candidate and the voter's process, by store, region and term.
     votes: BTreeMap<[u64; 3], (u64, u64)>,
 }
@@ -61,29 +61,5 @@ impl Truth {
             Act::Response | Act::Data | Act::Raft => true,
         };
         self.all.extend(is_wrong.then(|| Misbehaviour { at_ns: now_us * 1_000, store, deviation }));
-    }
-}
-
-impl Simulation {
-    /// Keeps the stores' misbehaviour from now on.
-    pub fn keep_truth(&self) {
-        self.world().truth = Some(Truth::default());
-    }
-
-    /// Takes the present time on the history's clock.
-    pub fn date_truth(&self, history_ns: u64) {
-        let start_ns = (self.now_us() * 1_000).saturating_sub(history_ns);
-        if let Some(truth) = &mut self.world().truth {
-            truth.start_ns = start_ns;
-        }
-    }
-
-    /// Returns what was kept, in order of time.
-    pub fn take_truth(&self) -> Vec<Misbehaviour> {
-        let Truth { mut all, start_ns, .. } = self.world().truth.take().unwrap_or_default();
-        for it in &mut all {
-            it.at_ns = it.at_ns.saturating_sub(start_ns);
-        }
-        all
     }
 }

@@ -2,10 +2,11 @@
 //! texts.
 
 use super::{
-    Core, Now, Refusal,
+    Core, Refusal,
     operator::{Origin, Step},
     regions::Region,
     scheduling::{Scheduler, already_scheduled},
+    time::Now,
 };
 use proto::{metapb, pdpb::CheckPolicy};
 

@@ -6,9 +6,10 @@
 //! for a while, as is a region with unhealthy peers.
 
 use super::{
-    Core, Now,
+    Core,
     operator::{Operator, Origin, Step},
     regions::Region,
+    time::Now,
 };
 
 /// The largest number of concurrent peer moves for balance.

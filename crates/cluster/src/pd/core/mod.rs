@@ -24,12 +24,14 @@ pub mod saved;
 mod scheduling;
 pub mod settings;
 pub mod stores;
+mod time;
 mod timestamps;
 
 #[cfg(test)]
 mod tests;
 
 pub use refusal::Refusal;
+pub(crate) use time::Now;
 
 use cluster_settings::profile::Timing;
 use ids::{FIRST_ID, Ids};
@@ -43,10 +45,6 @@ use settings::Settings;
 use std::{collections::BTreeMap, time::Duration};
 use stores::{Condition, Patience, Store};
 use timestamps::Timestamps;
-
-/// A moment: the time since the Unix epoch, from a clock that does not go back while the process
-/// lives.
-pub type Now = Duration;
 
 /// A scheduling step for the leader on a store.
 #[derive(Debug, Clone, PartialEq)]

@@ -9,7 +9,8 @@
 //! remove
 //! ```
 
-use super::{Now, regions::Region};
+use super::regions::Region;
+use super::time::Now;
 use crate::pd::go_text;
 use proto::{eraftpb::ConfChangeType, metapb, pdpb};
 use std::time::Duration;

@@ -6,7 +6,8 @@
 //! - a region's epoch (both parts) and leader term never go back;
 //! - the loads per store are those of the cached regions.
 
-use super::{Now, refusal::Refusal};
+use super::refusal::Refusal;
+use super::time::Now;
 use proto::{metapb, pdpb};
 use std::{
     collections::BTreeMap,

@@ -1,7 +1,7 @@
 //! The creation and growth of a cluster: the first store and region, further stores, their
 //! heartbeats, splits.
 
-use super::{Core, Now, Refusal, regions::Region, stores::Store};
+use super::{Core, Refusal, regions::Region, stores::Store, time::Now};
 use proto::{metapb, pdpb};
 use std::time::Duration;
 

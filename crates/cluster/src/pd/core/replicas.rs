@@ -5,7 +5,7 @@
 //! if any. It never removes a leader, and never makes a configuration in which the healthy peers
 //! are no majority.
 
-use super::{Core, Now, operator::Step, regions::Region, stores::Condition};
+use super::{Core, operator::Step, regions::Region, stores::Condition, time::Now};
 use proto::metapb;
 
 /// The repair of a missing or surplus peer.

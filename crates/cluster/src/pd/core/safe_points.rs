@@ -3,7 +3,8 @@
 //! In: a service's safe point and its time to live. Out: the lowest of all, which is the furthest
 //! to which the collector may go.
 
-use super::{Core, Now};
+use super::Core;
+use super::time::Now;
 use std::collections::BTreeMap;
 
 /// The service that PD names if there is no other: the collector itself.

@@ -6,10 +6,10 @@
 //! restart. Keys are upper-case hex. Format version 1.
 
 use super::{
-    Now,
     regions::{Region, Regions},
     safe_points::ServiceSafePoints,
     stores::Store,
+    time::Now,
 };
 use proto::metapb;
 use serde::{Deserialize, Serialize};

@@ -6,10 +6,11 @@
 //! other files: replicas, balance, admin.
 
 use super::{
-    Core, Message, Now, Refusal,
+    Core, Message, Refusal,
     operator::{Operator, Origin, Progress, Step},
     regions::Region,
     stores::Condition,
+    time::Now,
 };
 use cluster_settings::profile::Timing;
 use proto::{metapb, pdpb};

@@ -1,11 +1,12 @@
 //! The registry of stores: their identities, their last reports, and the resulting states.
 
-use super::Now;
 use proto::{
     metapb::{self, StoreState},
     pdpb,
 };
 use std::time::Duration;
+
+use super::time::Now;
 
 /// PD's knowledge of one store.
 #[derive(Debug, Clone, Default, PartialEq)]

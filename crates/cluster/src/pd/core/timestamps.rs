@@ -5,8 +5,9 @@
 //! never passes a bound that is on disk, and a restart begins at that bound. So no timestamp is
 //! given twice, however clocks jump.
 
-use super::Now;
 use proto::pdpb::Timestamp;
+
+use super::time::Now;
 
 /// The number of logical parts for one physical millisecond.
 const LOGICAL_MAX: i64 = 1 << 18;

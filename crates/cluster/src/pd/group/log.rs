@@ -6,13 +6,14 @@
 //! `truncated <= applied <= last`.
 
 use crate::pd::core::saved::Saved;
+use crate::pd::disk::Disk;
 use raft::{
     GetEntriesContext, RaftState, Storage, StorageError,
     eraftpb::{ConfState, Entry, HardState, Snapshot},
 };
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
-use std::collections::VecDeque;
+use std::{collections::VecDeque, io};
 
 /// The version of the document.
 pub const FORMAT: u32 = 1;
@@ -254,5 +255,17 @@ impl Storage for Log {
         metadata.set_conf_state(self.conf_state());
         snapshot.data = self.state.clone().into();
         Ok(snapshot)
+    }
+}
+
+impl Disk {
+    /// Loads the log of a member of a group, if this directory was used by one.
+    pub fn load_log(&self) -> io::Result<Option<SavedLog>> {
+        self.read("raft.json")
+    }
+
+    /// Saves the log of a member of a group; it is on disk once this returns.
+    pub fn save_log(&self, log: &SavedLog) -> io::Result<()> {
+        self.replace("raft.json", log)
     }
 }

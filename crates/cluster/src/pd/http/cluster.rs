@@ -1,8 +1,8 @@
 //! `/pd/api/v1/` members, leader, health, versions: the PDs and their cluster as a whole.
 
 use super::{
-    Context,
     answer::{compact_with, pretty, text, without_empty},
+    context::Context,
     forwarding,
 };
 use crate::pd::{go_text, group::MemberPlace, member::VERSION};

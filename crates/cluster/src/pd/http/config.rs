@@ -1,9 +1,7 @@
 //! `/pd/api/v1/config…`: the settings, and `/admin/reset-ts`.
 
-use super::{
-    Context,
-    answer::{object, outcome, pretty, text},
-};
+use super::answer::{object, outcome, pretty, text};
+use super::context::Context;
 use crate::pd::{core::settings::Identity, member::CLUSTER_VERSION};
 use axum::{
     Router,

@@ -3,7 +3,6 @@
 //! In: a request. Out: the leader's answer. Questions about this very member are answered here, and
 //! so is everything that the caller allows a follower to answer. A request is forwarded once.
 
-use super::Context;
 use axum::{
     body::Body,
     extract::{Request, State},
@@ -16,6 +15,8 @@ use std::time::Duration;
 use tokio::time;
 use tonic::transport::{Channel, Endpoint};
 use tower_service::Service;
+
+use super::context::Context;
 
 /// The header that allows a follower to answer.
 const FOLLOWER_MAY: &str = "PD-Allow-follower-handle";

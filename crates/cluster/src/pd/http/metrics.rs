@@ -2,7 +2,8 @@
 //!
 //! Nothing is counted between two requests: every page is made anew from the core's state.
 
-use super::{Context, answer};
+use super::answer;
+use super::context::Context;
 use crate::pd::core::{Core, Now, regions::Region, stores::Condition};
 use axum::{
     extract::State,

@@ -5,6 +5,7 @@
 mod answer;
 mod cluster;
 mod config;
+mod context;
 mod forwarding;
 mod metrics;
 mod operators;
@@ -22,14 +23,8 @@ use axum::{
     routing::get,
 };
 use cluster_settings::server_checks::foreign_requests;
+use context::Context;
 use std::{net::IpAddr, sync::Arc};
-
-/// The sources of all answers.
-#[derive(Debug, Clone)]
-struct Context {
-    shell: Arc<Shell>,
-    member: Member,
-}
 
 /// Adds the HTTP API to the gRPC services of `grpc`. Unknown requests get UNIMPLEMENTED over gRPC,
 /// 404 over HTTP. Requests that a foreign page made a browser send are refused; `own` is the

@@ -1,9 +1,7 @@
 //! `/pd/api/v1/operators` and `/schedulers`: an administrator's orders, and the running operators.
 
-use super::{
-    Context,
-    answer::{compact, object, outcome, pretty, refused, text},
-};
+use super::answer::{compact, object, outcome, pretty, refused, text};
+use super::context::Context;
 use crate::pd::core::{Refusal, admin::Order};
 use axum::{
     Router,

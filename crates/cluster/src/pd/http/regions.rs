@@ -1,9 +1,7 @@
 //! `/pd/api/v1/region…`: the region cache.
 
-use super::{
-    Context,
-    answer::{compact, pretty, refused, text},
-};
+use super::answer::{compact, pretty, refused, text};
+use super::context::Context;
 use crate::pd::core::{Core, Refusal, regions::Region};
 use axum::{
     Router,

@@ -2,10 +2,8 @@
 //! read. There is one rule, the number of replicas, and it is changed by `max-replicas`; labels are
 //! kept and shown but place nothing.
 
-use super::{
-    Context,
-    answer::{done, object, pretty, refused, text},
-};
+use super::answer::{done, object, pretty, refused, text};
+use super::context::Context;
 use crate::pd::core::Refusal;
 use axum::{
     Router,

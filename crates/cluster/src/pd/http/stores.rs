@@ -1,9 +1,7 @@
 //! `/pd/api/v1/store…`: the stores, and an administrator's actions on them.
 
-use super::{
-    Context,
-    answer::{done, number, object, outcome, pretty, refused, text, without_empty},
-};
+use super::answer::{done, number, object, outcome, pretty, refused, text, without_empty};
+use super::context::Context;
 use crate::pd::{
     core::{
         Core, Now, Refusal,

@@ -9,7 +9,7 @@ mod pds;
 mod processes;
 
 use super::{
-    SimulationConfig,
+    config::SimulationConfig,
     disk_faults::DiskFaults,
     network::{NetworkNode, SimulatedNetwork},
     placement::{CoreSettings, PdInput, PdMessage, Placement},

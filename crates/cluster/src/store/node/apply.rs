@@ -10,8 +10,8 @@ use super::{
     data::Record,
     deviations::Act,
     effects::{Effect, Shared},
-    merge::AwaitedMerge,
     peer::Peer,
+    pending::AwaitedMerge,
     region_errors,
     requests::{RequestKind, StoreResponse},
 };

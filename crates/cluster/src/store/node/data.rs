@@ -10,6 +10,8 @@ use std::{
     ops::Bound::{Excluded, Included, Unbounded},
 };
 
+use proto::metapb::Region;
+
 /// A value with its expiry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
@@ -137,6 +139,12 @@ impl RegionData {
             if empty { (Included(&b""[..]), Excluded(&b""[..])) } else { (Included(lower), upper) };
         self.family(family).range::<[u8], _>(range)
     }
+}
+
+/// Returns true if a key lies in a region.
+pub fn data_range_contains(region: &Region, key: &[u8]) -> bool {
+    region.start_key.as_slice() <= key
+        && (region.end_key.is_empty() || key < region.end_key.as_slice())
 }
 
 #[cfg(test)]

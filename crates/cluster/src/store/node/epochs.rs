@@ -1,7 +1,6 @@
 //! The newest epoch that was applied in each region. A simulation reads it to learn of changes that
 //! PD has not heard of yet; no decision of a store depends on it.
 
-use super::Node;
 use proto::metapb::{Region, RegionEpoch};
 use std::collections::BTreeMap;
 
@@ -34,16 +33,5 @@ impl NewestEpochs {
         let newest = self.0.entry(region_id).or_insert(epoch);
         newest.conf_ver = newest.conf_ver.max(epoch.conf_ver);
         newest.version = newest.version.max(epoch.version);
-    }
-}
-
-impl Node {
-    /// The epochs of its peers, including those that were destroyed since its start.
-    pub fn newest_epochs(&self) -> NewestEpochs {
-        let mut epochs = self.destroyed_epochs.clone();
-        for peer in self.peers.values() {
-            epochs.note(peer.region());
-        }
-        epochs
     }
 }

@@ -22,6 +22,7 @@ mod merge;
 mod operators;
 pub mod peer;
 mod peer_storage;
+mod pending;
 mod proposals;
 mod quorum_defects;
 mod read_queue;
@@ -32,6 +33,7 @@ mod snapshot;
 mod stale_reads;
 #[cfg(test)]
 mod tests;
+mod transaction_service;
 pub mod transactions;
 
 use cluster_settings::{api_version::ApiVersion, defects::Defect};
@@ -426,8 +428,13 @@ impl Node {
     }
 }
 
-/// Returns true if a key lies in a region.
-pub fn data_range_contains(region: &Region, key: &[u8]) -> bool {
-    region.start_key.as_slice() <= key
-        && (region.end_key.is_empty() || key < region.end_key.as_slice())
+impl Node {
+    /// The epochs of its peers, including those that were destroyed since its start.
+    pub fn newest_epochs(&self) -> NewestEpochs {
+        let mut epochs = self.destroyed_epochs.clone();
+        for peer in self.peers.values() {
+            epochs.note(peer.region());
+        }
+        epochs
+    }
 }

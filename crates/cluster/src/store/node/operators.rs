@@ -7,6 +7,7 @@
 
 use super::{
     command::{Action, Split, SplitPart},
+    data,
     effects::Shared,
     peer::Peer,
     transactions::keys,
@@ -164,7 +165,7 @@ impl Peer {
         let mut keys: Vec<Vec<u8>> = keys
             .iter()
             .map(|key| keys::without_timestamp(key))
-            .filter(|key| super::data_range_contains(region, key) && *key != region.start_key)
+            .filter(|key| data::data_range_contains(region, key) && *key != region.start_key)
             .map(<[u8]>::to_vec)
             .collect();
         keys.sort();

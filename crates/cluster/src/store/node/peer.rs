@@ -16,12 +16,9 @@ use super::{
     disk,
     effects::{Effect, Outgoing, Shared, Waiter},
     lease::{self, Lease},
-    merge::AwaitedMerge,
     peer_storage::PeerStorage,
-    proposals::{FreshWrite, Proposal},
-    read_queue::ReadQueue,
-    stale_reads::SafeTs,
-    transactions::commands::Transactions,
+    pending::{AwaitedMerge, FreshWrite, Proposal, ReadQueue, SafeTs},
+    transactions::pending::Transactions,
 };
 use cluster_settings::defects::Defect;
 use proto::{

@@ -9,6 +9,7 @@ use super::{
     deviations::Act,
     effects::Shared,
     peer::Peer,
+    pending::{FreshWrite, Proposal},
     region_errors::{self, Refusal},
     requests::{RequestKind, StoreRequest, StoreResponse},
 };
@@ -19,24 +20,6 @@ use raft::eraftpb::{Entry, Message, MessageType};
 
 /// The largest log entry that TiKV takes.
 pub(super) const ENTRY_BYTES_MAX: usize = 8 << 20;
-/// A write that is in the log, but may still be replaced.
-#[derive(Debug)]
-pub(super) struct Proposal {
-    pub index: u64,
-    pub term: u64,
-    pub request_id: u64,
-    pub kind: RequestKind,
-    /// The answer of a transactional command, which is good once its changes are applied.
-    pub response: Option<StoreResponse>,
-}
-
-/// A write of this step, on its way into the log.
-pub(super) struct FreshWrite {
-    request_id: u64,
-    kind: RequestKind,
-    data: Vec<u8>,
-    response: Option<StoreResponse>,
-}
 
 impl Peer {
     /// Takes up a client's request that passed all checks of region, epoch and keys.

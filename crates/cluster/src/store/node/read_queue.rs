@@ -15,6 +15,7 @@ use super::{
     deviations::Act,
     effects::Shared,
     peer::Peer,
+    pending::{Read, Round},
     reads, region_errors,
     requests::{StoreRequest, StoreResponse},
 };
@@ -26,35 +27,6 @@ use raft::{
 };
 use std::collections::VecDeque;
 
-/// One read.
-#[derive(Debug)]
-pub struct Read {
-    pub(super) id: u64,
-    pub(super) request: StoreRequest,
-}
-
-/// Reads that await the confirmation of a quorum together.
-#[derive(Debug)]
-struct Round {
-    name: Vec<u8>,
-    term: u64,
-    requested_ms: u64,
-    /// True if this peer led when it asked.
-    led: bool,
-    reads: Vec<Read>,
-    /// The timestamp that is safe once the round's index is applied; 0 = none.
-    safe_ts: u64,
-}
-
-/// Confirmed reads.
-#[derive(Debug)]
-struct Confirmed {
-    /// The index that must be applied first.
-    index: u64,
-    reads: Vec<Read>,
-    safe_ts: u64,
-}
-
 /// The number of Raft ticks after which a follower repeats a question to the leader.
 const ASK_AGAIN_TICKS: u64 = 4;
 
@@ -64,30 +36,6 @@ const PLAIN_NAME_BYTES: usize = 24;
 /// The defects that serve reads without a quorum's confirmation.
 const UNCONFIRMED: [Defect; 4] =
     [Defect::StaleRead, Defect::LongLease, Defect::FollowerRead, Defect::SafeTsIgnored];
-
-/// The reads of one region.
-#[derive(Debug, Default)]
-pub struct ReadQueue {
-    /// Reads that are not yet in a round.
-    waiting: Vec<Read>,
-    /// Rounds that await confirmation.
-    confirming: VecDeque<Round>,
-    applying: VecDeque<Confirmed>,
-    rounds: u64,
-    len: usize,
-}
-
-impl ReadQueue {
-    /// Queues a request that reads.
-    pub(super) fn push(&mut self, id: u64, request: StoreRequest) {
-        self.len += 1;
-        self.waiting.push(Read { id, request });
-    }
-
-    fn confirm(&mut self, index: u64, reads: Vec<Read>, safe_ts: u64) {
-        self.applying.push_back(Confirmed { index, reads, safe_ts });
-    }
-}
 
 impl Peer {
     pub(super) fn take_up_read(&mut self, id: u64, request: StoreRequest, shared: &mut Shared) {

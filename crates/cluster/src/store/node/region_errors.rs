@@ -5,7 +5,8 @@
 //! sends the client to the right place. All of these are found *before* a request has any effect,
 //! except [`stale_command`].
 
-use super::{data_range_contains, peer::Peer};
+use super::data::data_range_contains;
+use super::peer::Peer;
 use proto::{errorpb, kvrpcpb::Context, metapb};
 use std::borrow::Cow;
 

@@ -17,7 +17,7 @@
 //! as often, when it has stale reads to answer. So regions without them have no work.
 
 use super::{
-    effects::Shared, peer::Peer, read_queue::Read, region_errors, requests::StoreRequest,
+    effects::Shared, peer::Peer, pending::Read, region_errors, requests::StoreRequest,
     transactions::records::Records,
 };
 use cluster_settings::defects::Defect;
@@ -26,15 +26,6 @@ use proto::kvrpcpb::Op;
 /// The shortest time between two questions for a newer safe timestamp (TiKV's
 /// `resolved-ts.advance-ts-interval`).
 const ADVANCE_MS: u64 = 1_000;
-
-/// The safe timestamp of a replica.
-#[derive(Debug, Default)]
-pub(super) struct SafeTs {
-    ts: u64,
-    /// True if PD's next timestamp shall become it.
-    is_wanted: bool,
-    next_question_ms: u64,
-}
 
 impl Peer {
     /// Answers a read of the past, or refuses it if the data may lack something of it.

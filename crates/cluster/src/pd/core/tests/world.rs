@@ -3,7 +3,8 @@
 //! It checks PD's guarantees at every step that it takes. A membership change concerns one peer,
 //! never removes the leader, and leaves a majority of living voters.
 
-use super::super::{Core, Message, Now, operator::Progress};
+use super::super::{Core, Message, operator::Progress};
+use crate::pd::core::time::Now;
 use cluster_settings::profile::Profile;
 use proto::{
     eraftpb::ConfChangeType,

@@ -25,8 +25,6 @@ mod source;
 mod stale;
 mod target;
 
-pub(super) use target::AwaitedMerge;
-
 use super::Node;
 use proto::{
     metapb::{Region, RegionEpoch},

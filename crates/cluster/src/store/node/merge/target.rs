@@ -9,21 +9,11 @@ use super::super::{
     peer::Peer,
 };
 use crate::store::node::deviations::Act;
+use crate::store::node::pending::AwaitedMerge;
 use cluster_settings::defects::Defect;
 use proto::metapb::Region;
 use protobuf::Message as _;
 use raft::eraftpb::Entry;
-
-/// A committed merge for which the target's peer holds back all later entries.
-#[derive(Debug)]
-pub struct AwaitedMerge {
-    /// The merge.
-    pub merge: CommitMerge,
-    /// The index of its entry.
-    pub index: u64,
-    /// The term of its entry.
-    pub term: u64,
-}
 
 impl Peer {
     /// Proposes to take in a source that fits the region's present state.

@@ -33,7 +33,7 @@ pub fn from_read(response: GetResponse) -> MvccGetByKeyResponse {
 }
 
 /// Answers a read that [`as_read`] made; `None` for any other.
-pub(super) fn answer(records: Records<'_>, request: &GetRequest) -> Option<GetResponse> {
+pub(crate) fn answer(records: Records<'_>, request: &GetRequest) -> Option<GetResponse> {
     request.context.as_ref().filter(|context| context.request_source == MARK)?;
     let key = keys::encoded(&request.key);
     let lock = records.lock(&key).map(|lock| MvccLock {

@@ -9,19 +9,16 @@
 //!   committed there afterwards;
 //! - of two transactions that write the same key, one begins after the other was committed;
 //! - a transaction that was rolled back on a key is never committed there, nor the other way round.
-
-mod collection;
-pub mod commands;
 mod ending;
-mod errors;
-mod evaluation;
+pub mod errors;
+pub mod evaluation;
 pub mod inspection;
 mod latches;
+pub mod pending;
 mod pessimistic;
 mod prewrite;
 pub mod records;
-mod snapshots;
+pub mod snapshots;
 mod status;
-mod waits;
 
 pub use proto::keys;

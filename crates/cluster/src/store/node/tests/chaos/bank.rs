@@ -7,6 +7,7 @@
 //! Half of the readers read some time after they asked, from any store.
 
 use super::*;
+use crate::store::node::data;
 use kv::{KeyError, LockInfo, Op};
 use std::{
     cell::RefCell,
@@ -55,7 +56,7 @@ impl Bank {
         let is_stale = request(kv::Context::default()).stale_read_ts().is_some();
         let leads = |peer: &&super::super::super::peer::Peer| {
             (peer.is_leader() || is_stale && peer.is_initialized())
-                && super::super::super::data_range_contains(peer.region(), &key)
+                && data::data_range_contains(peer.region(), &key)
         };
         let stores = &self.chaos.stores.nodes;
         let leaders: Vec<(u64, u64)> = stores

@@ -11,6 +11,7 @@
 mod bank;
 
 use super::*;
+use crate::store::node::data;
 use proto::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 
 const STORES: u64 = 5;
@@ -236,7 +237,7 @@ impl Chaos {
         }
         let key = KEYS[self.dice.below(KEYS.len() as u64) as usize];
         let leads = |peer: &&super::super::peer::Peer| {
-            peer.is_leader() && super::super::data_range_contains(peer.region(), key.as_bytes())
+            peer.is_leader() && data::data_range_contains(peer.region(), key.as_bytes())
         };
         let leaders: Vec<(u64, u64)> = self
             .stores

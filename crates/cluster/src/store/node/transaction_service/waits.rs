@@ -4,28 +4,17 @@
 //! time is over. As in TiKV a request waits a second at most, and the client then asks again. TiKV
 //! finds every circle of waiting transactions, this store only those whose members all wait here.
 
-use super::{
-    super::{
-        effects::Shared,
-        peer::Peer,
-        requests::{StoreRequest, StoreResponse},
-    },
-    errors, keys,
+use proto::kvrpcpb::PessimisticLockResponse;
+
+use crate::store::node::{
+    effects::Shared,
+    peer::Peer,
+    requests::{StoreRequest, StoreResponse},
+    transactions::{errors, keys, pending::LockWait},
 };
-use proto::kvrpcpb::{LockInfo, PessimisticLockResponse};
 
 /// TiKV's `pessimistic-txn.wait-for-lock-timeout`.
 const WAIT_MS_MAX: u64 = 1_000;
-
-/// A request that waits.
-#[derive(Debug)]
-pub struct LockWait {
-    id: u64,
-    request: StoreRequest,
-    waiter_ts: u64,
-    lock: LockInfo,
-    until_ms: u64,
-}
 
 impl Peer {
     /// Lets a request wait if it asks for a pessimistic lock, met another one, and may wait.

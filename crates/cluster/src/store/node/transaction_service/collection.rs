@@ -4,12 +4,13 @@
 //! In: PD's timestamps and safe point, the range of a request. Out: fewer versions. As in TiKV each
 //! store collects its own garbage, without the log: nobody reads what it takes away.
 
-use super::{
-    super::{Node, command::ColumnFamily},
-    keys,
-    records::Records,
-};
 use proto::kvrpcpb::Op;
+
+use crate::store::node::{
+    Node,
+    command::ColumnFamily,
+    transactions::{keys, records::Records},
+};
 
 /// The time after which a question to PD is taken for lost.
 const ASK_AGAIN_MS: u64 = 1_000;

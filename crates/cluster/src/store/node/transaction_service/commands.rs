@@ -5,39 +5,20 @@
 //! evaluation of a command and the application of its changes no other command touches its keys,
 //! and readers see its locks in memory.
 
-use super::{
-    super::{
-        command::{Action, Mutation, Write},
-        effects::Shared,
-        peer::Peer,
-        region_errors,
-        requests::{StoreRequest, StoreResponse},
+use crate::store::node::{
+    command::{Action, Mutation, Write},
+    deviations::Act,
+    effects::Shared,
+    peer::Peer,
+    region_errors,
+    requests::{StoreRequest, StoreResponse},
+    transactions::{
+        errors::KeyRefusal, evaluation::Evaluation, inspection, records::Records,
+        snapshots::SnapshotReader,
     },
-    errors::KeyRefusal,
-    evaluation::Evaluation,
-    inspection,
-    latches::Latches,
-    records::Records,
-    snapshots::{MemoryLocks, SnapshotReader},
-    waits::LockWait,
 };
-use crate::store::node::deviations::Act;
 use cluster_settings::defects::{Defect, Defects};
 use proto::kvrpcpb as kv;
-
-/// The transactional state of a leader. It is in memory only: a new leader begins without.
-#[derive(Debug, Default)]
-pub struct Transactions {
-    pub(in super::super) latches: Latches,
-    pub(in super::super) memory_locks: MemoryLocks,
-    /// Requests for pessimistic locks that others hold.
-    pub(in super::super) waits: Vec<LockWait>,
-    /// The number of the question to PD whose answer makes this store's largest read timestamp good
-    /// for this region; `None` if it is.
-    pub(in super::super) awaits_timestamp: Option<u64>,
-    /// True if commands may have become ready to run.
-    pub(in super::super) has_news: bool,
-}
 
 impl Peer {
     /// Takes up a command: it waits for its latches first.
