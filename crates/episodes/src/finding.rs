@@ -108,11 +108,7 @@ impl FindingReport {
 
     /// The severity in words. The mildest finding of administration is a loss, and no leak.
     pub fn severity_name(&self) -> &'static str {
-        if self.symptom == crate::admin::UNPROMISED_LOSS {
-            "not guaranteed"
-        } else {
-            self.severity.name()
-        }
+        if self.symptom == UNPROMISED_LOSS { "not guaranteed" } else { self.severity.name() }
     }
 }
 
@@ -285,3 +281,6 @@ impl Finding {
         }
     }
 }
+
+/// The name of the one finding that is no bug, because PD does not order concurrent changes.
+pub const UNPROMISED_LOSS: &str = "lost concurrent change";

@@ -16,6 +16,7 @@ pub mod forge;
 mod known;
 mod limits;
 mod migrate;
+mod observer;
 pub mod raw;
 mod scheduler;
 mod search;
@@ -30,8 +31,10 @@ mod wire;
 pub use check::{Culprit, Party, Severity};
 pub use finding::{ClusterStep, Finding, FindingReport, Totals};
 pub use known::{KNOWN_BUGS, KnownBug};
+pub use observer::Observer;
 use plan::episodes::{episode, errors, path_read};
-pub use search::{Goal, Observer, run};
+pub use search::{Goal, InterleavingObserver, run};
 pub use sequence::SequenceRow;
-pub use testbed::RangeRequest;
-pub use testbed::{Abilities, CallId, ClusterEvent, Job, News, Patience, Testbed, Trouble};
+pub use testbed::{
+    Abilities, CallId, ClusterEvent, Job, News, Patience, RangeRequest, Testbed, Trouble,
+};

@@ -1,10 +1,9 @@
 //! A trace as numbered requests and responses, for people.
 
 use crate::{
-    check::shown_ts,
     episode::Fate,
     errors::PdCall,
-    trace::{Call, End, Event, KeyError, Method, Record, Request, Response, Trace, Ts},
+    trace::{Call, End, Event, KeyError, Method, Record, Request, Response, Trace, Ts, shown_ts},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

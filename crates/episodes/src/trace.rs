@@ -555,3 +555,7 @@ impl Trace {
         }
     }
 }
+
+pub(crate) fn shown_ts(ts: u64) -> String {
+    if ts == MAX_TS { "max".into() } else { ts.to_string() }
+}

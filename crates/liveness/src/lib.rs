@@ -26,6 +26,7 @@ mod outages;
 mod pd;
 mod result;
 mod service;
+mod service_level;
 mod starvation;
 mod stretch;
 #[cfg(test)]
@@ -44,6 +45,11 @@ pub use fault_span::FaultSpan;
 pub use gaps::Gap;
 pub use observation::{Degraded, FAILOVER_MAX, Observation, Outage, Setup, Unchecked, Wait};
 pub use result::{FaultTimes, Liveness, Spread};
-pub use service::{FaultService, Level, Relapses, Sample, Series, ServiceBounds, ServiceLimit};
+pub use service::Series;
+pub use service_level::{
+    limits::{ServiceBounds, ServiceLimit},
+    measured::{FaultService, Level, Relapses},
+    sample::Sample,
+};
 pub use timing::{Bound, Check, Timing};
 pub use violation::Violation;

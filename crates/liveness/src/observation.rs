@@ -3,7 +3,7 @@
 use crate::{
     conditions::Conditions,
     eviction::Eviction,
-    service::{Sample, ServiceBounds},
+    service_level::{limits::ServiceBounds, sample::Sample},
     timing::{Bound, Check, Timing},
 };
 use histories::{FaultEvent, What, jsonl::Text};

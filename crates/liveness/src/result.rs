@@ -3,7 +3,10 @@
 use crate::{
     eviction::Eviction,
     observation::Unchecked,
-    service::{FaultService, ServiceBounds, ServiceLimit},
+    service_level::{
+        limits::{ServiceBounds, ServiceLimit},
+        measured::FaultService,
+    },
     timing::{Bound, Check, Timing},
     violation::Violation,
 };

@@ -1,11 +1,12 @@
 //! `--boundary-values`: now and then a size, limit or TTL is one at which implementations change
 //! their code path or overflow. The draws have their own random stream.
 
-use super::Values;
 use histories::{ClientId, Key, Operation, Value};
 use rand::{RngExt, SeedableRng, distr::Alphanumeric, seq::IndexedRandom};
 use rand_chacha::ChaCha12Rng;
 use std::sync::Arc;
+
+use crate::values::Values;
 
 /// Values are at a boundary less often than other arguments, because large ones slow a run down.
 const VALUES_ONE_IN: u32 = 16;

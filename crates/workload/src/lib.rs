@@ -10,6 +10,7 @@ mod keys;
 mod register;
 mod selection;
 pub mod transactions;
+mod values;
 pub mod ycsb;
 
 pub use classes::RequestClass;
@@ -30,6 +31,7 @@ use rand_chacha::{ChaCha12Rng, rand_core::SeedableRng};
 use register::Register;
 use std::sync::Arc;
 use transactions::{Draft, Transactions};
+use values::Values;
 use ycsb::YcsbA;
 
 /// A workload: its keys, and generators for its clients.
@@ -83,14 +85,6 @@ enum Kind {
     YcsbA(YcsbA),
     Register(Register),
     Transactions(Transactions),
-}
-
-/// Makes values that no other client writes.
-#[derive(Debug)]
-struct Values {
-    client: ClientId,
-    sequence: u64,
-    length: usize,
 }
 
 impl Workload {
@@ -414,27 +408,6 @@ impl Generator {
             Kind::Register(workload) => workload.observe(operation, answer),
             Kind::Transactions(workload) => workload.observe(operation, answer),
         }
-    }
-}
-
-impl Values {
-    /// Makes values for this client from now on. A client's numbers never start again: a worker
-    /// serves one client after another, and no client comes back.
-    fn serve(&mut self, client: ClientId) {
-        if self.client != client {
-            self.client = client;
-            self.sequence = 0;
-        }
-    }
-
-    /// A value that no other client writes: `<client>-<sequence>`, padded with dots.
-    fn fresh(&mut self) -> Value {
-        let mut value = format!("{}-{}", self.client, self.sequence).into_bytes();
-        self.sequence += 1;
-        if value.len() < self.length {
-            value.resize(self.length, b'.');
-        }
-        value
     }
 }
 

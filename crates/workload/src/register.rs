@@ -2,7 +2,8 @@
 //! batches of some of them. Where writes are not made in atomic mode, deletes of ranges take the
 //! place of CAS. Puts with a time to live are drawn if they are asked for.
 
-use super::{Values, keys::Chooser};
+use super::keys::Chooser;
+use crate::values::Values;
 use histories::{Answer, Key, Operation, Value};
 use plan::config::{AtomicMode, OperationName as Kind, OperationWeights};
 use rand::RngExt;

@@ -1,6 +1,7 @@
 //! go-ycsb's workload A: half reads, half updates, with go-ycsb's key names.
 
-use super::{Values, keys::Chooser};
+use super::keys::Chooser;
+use crate::values::Values;
 use histories::{Key, Operation};
 use rand::RngExt;
 use rand_chacha::ChaCha12Rng;

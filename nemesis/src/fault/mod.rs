@@ -4,6 +4,7 @@
 //! so `pause-leader` and `pause@leader` are scheduled, limited, injected and checked alike.
 
 pub(crate) mod capability;
+mod choices;
 pub(crate) mod deck;
 mod entry;
 pub(crate) mod failpoint;

@@ -1,11 +1,13 @@
 //! Executes the steps of one episode, and reads the servers' pages after each.
 
 use super::{
-    Bed, Change, Family, Reply, Server, Step, View,
-    listing::{FORGOTTEN, Listing, NotReady},
+    Change, Family, Reply, Server, Step,
+    bed::Bed,
+    listing::{Listing, NotReady},
     model::Model,
     trace::{End, Entry, Trace},
     values::is_moderate,
+    view::{FORGOTTEN, View},
 };
 use crate::Trouble;
 use serde_json::Value;

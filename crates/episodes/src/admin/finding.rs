@@ -4,17 +4,16 @@ use super::{
     Family, Fault, Request, Trace,
     execution::forgotten_store,
     known::{self, Cause},
-    model::{Model, Symptom, VIEWS, Violation},
+    model::{Model, Symptom, Violation},
     routes::curl,
     trace::{End, Entry},
+    view::VIEWS,
 };
+use crate::finding::UNPROMISED_LOSS;
 use crate::{ClusterStep, FindingReport, SequenceRow, Severity};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The name of the one finding that is no bug, because PD does not order concurrent changes.
-pub const UNPROMISED_LOSS: &str = "lost concurrent change";
 
 /// The episodes that failed in the same way, and the smallest of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

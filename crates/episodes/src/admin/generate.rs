@@ -8,12 +8,12 @@
 //! a short one that changes only the stores.
 
 use super::{
-    Change, Family, Fault, Server, Step, View,
+    Change, Family, Fault, Server, Step,
     exceptions::{self, Allowance},
     execution::Execution,
-    listing::{FORGOTTEN, REMOVED},
     trace::Trace,
     values,
+    view::{FORGOTTEN, REMOVED, View},
 };
 use plan::episodes::admin::is_reserved;
 use rand::{

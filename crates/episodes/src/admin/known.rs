@@ -1,12 +1,13 @@
 //! Recognises the causes of known bugs in a trace. The registry decides whether they excuse it.
 
 use super::{
-    Change, Fault, Trace, View,
+    Change, Fault, Trace,
     execution::forgotten_store,
     fits,
     model::{Symptom, Violation},
     trace::Entry,
     values::is_zero,
+    view::View,
 };
 use serde_json::Value;
 

@@ -1,15 +1,17 @@
 //! Reads the servers' pages into a view of items. A page that is missing or has another form leaves
 //! its items unread, and is named as untested.
 
-use super::{Change, Family, Reply, Request, Server, Servers, View, routes::EVICTIONS, values};
+use super::{
+    Change, Family, Reply, Request, Server,
+    bed::Servers,
+    routes::EVICTIONS,
+    values,
+    view::{FORGOTTEN, REMOVED, View},
+};
 use plan::episodes::admin::KEPT_SCHEDULER;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The states of a store that is not up. PD first empties a removed store, then lists it as a
-/// tombstone, and forgets it on request.
-pub(super) const REMOVED: &str = "removed";
-pub(super) const FORGOTTEN: &str = "forgotten";
 /// The fields of a rule or group that an operator sets.
 const RULE_FIELDS: &str =
     "role count index override start_key end_key label_constraints location_labels isolation_level";

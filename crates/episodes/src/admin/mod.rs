@@ -6,6 +6,7 @@
 //! and shrinks its failures; a `round` makes harmless changes alongside a data workload.
 //! A search begins with `orders`, on which PD must act.
 
+mod bed;
 mod exceptions;
 mod execution;
 mod finding;
@@ -13,6 +14,7 @@ mod generate;
 mod known;
 mod listing;
 mod model;
+mod observer;
 mod orders;
 mod round;
 mod routes;
@@ -22,54 +24,20 @@ mod shrink;
 mod tests;
 mod trace;
 mod values;
+mod view;
 
+pub use crate::finding::UNPROMISED_LOSS;
+pub use bed::{Bed, Servers};
 pub use execution::READY_WITHIN;
-pub use finding::{AdminFinding, UNPROMISED_LOSS};
+pub use finding::AdminFinding;
 pub use known::known_bugs;
+pub use observer::AdminObserver;
 pub use orders::{NotGiven, Order, OrderedStores};
 pub(crate) use plan::episodes::admin::{Change, Family, Fault, Step};
 pub use round::Round;
 pub use routes::{Request, Server};
 pub use search::{Goal, ORDERS_FROM, run};
 pub use trace::{Reply, Trace};
-
-use crate::Trouble;
-use std::time::Duration;
-
-/// The value of each item that exists.
-type View = std::collections::BTreeMap<String, serde_json::Value>;
-
-/// The HTTP ports of a cluster.
-pub trait Servers {
-    /// The time since the run began.
-    fn elapsed(&self) -> Duration;
-    /// Lets this much time pass.
-    fn sleep(&mut self, time: Duration);
-    /// The status address of each store, in the order of their first start.
-    fn stores(&self) -> Vec<String>;
-    /// Sends a request once, with a timeout.
-    fn send(&mut self, request: &Request) -> Reply;
-}
-
-/// A cluster that episodes may destroy.
-pub trait Bed {
-    /// The HTTP ports of its servers.
-    fn servers(&mut self) -> &mut dyn Servers;
-    /// The same as [`Servers::elapsed`].
-    fn now(&self) -> Duration;
-    /// Returns true if another member of PD can become the leader.
-    fn has_elections(&self) -> bool;
-    /// Makes it a cluster on which no episode has run.
-    fn renew(&mut self) -> Result<(), Trouble>;
-    /// Sends the requests concurrently during the fault. Fails unless the fault's effect was seen.
-    fn perform(
-        &mut self,
-        all: &[Request],
-        fault: Option<Fault>,
-    ) -> (Vec<Reply>, Result<(), Trouble>);
-    /// Fails if a server has exited. If patient, it first waits for a panic that has begun.
-    fn check_exits(&mut self, is_patient: bool) -> Result<(), Trouble>;
-}
 
 /// Returns true if a name fits one of these patterns, each of which may have one `*`.
 fn fits(patterns: &str, name: &str) -> bool {

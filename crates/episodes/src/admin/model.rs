@@ -6,11 +6,12 @@
 //! - PD does not order concurrent changes, so their loss has a symptom of its own.
 
 use super::{
-    Change, Family, Server, View,
+    Change, Family, Server,
     exceptions::{self, Allowance},
     fits,
     trace::{End, Entry, Trace},
     values::{is_zero, same},
+    view::{VIEWS, View},
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,24 +20,13 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct SharedFact {
     pub setting: &'static str,
     pub object: &'static str,
-    field: &'static str,
+    pub(super) field: &'static str,
     /// True if a change of the object also reaches the setting.
-    is_mutual: bool,
+    pub(super) is_mutual: bool,
 }
 
-pub(super) const VIEWS: [SharedFact; 3] = {
-    const fn of_rule(setting: &'static str, field: &'static str, is_mutual: bool) -> SharedFact {
-        SharedFact { setting, object: "rule.pd.default", field, is_mutual }
-    }
-    [
-        of_rule("pd.replication.max-replicas", "count", true),
-        of_rule("pd.replication.location-labels", "location_labels", false),
-        of_rule("pd.replication.isolation-level", "isolation_level", false),
-    ]
-};
-
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Symptom {
+pub(crate) enum Symptom {
     Crash,
     Silence,
     Ignored,

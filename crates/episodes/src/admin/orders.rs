@@ -4,8 +4,7 @@
 //! fixed: two stores can meet each, and none is met by the placement that the one before leaves.
 //! Scheduling is held from before an order until after a fault, so only PD's next leader can act.
 
-use super::{Change, Fault, Step, execution::Execution, trace::End};
-use crate::Observer;
+use super::{AdminObserver, Change, Fault, Step, execution::Execution, trace::End};
 use serde_json::{Value, json};
 
 /// The numbers of the two stores. A new cluster has its data on the first.
@@ -69,7 +68,11 @@ impl Order {
 }
 
 /// Gives the orders on a new cluster, with these faults in turn. The observer hears of every order.
-pub(super) fn give_all(run: &mut Execution<'_>, faults: &[Fault], observer: &mut dyn Observer) {
+pub(super) fn give_all(
+    run: &mut Execution<'_>,
+    faults: &[Fault],
+    observer: &mut dyn AdminObserver,
+) {
     let mut given = prepare(run);
     for (order, fault) in Order::ALL.into_iter().zip(faults.iter().cycle()) {
         if observer.should_stop() {

@@ -4,7 +4,8 @@
 //! after healing. They then get their first values again.
 
 use super::{
-    Change, Family, Servers, Trace, execution::BOTH, fits, listing::Listing, trace::Entry, values,
+    Change, Family, Trace, bed::Servers, execution::BOTH, fits, listing::Listing, trace::Entry,
+    values,
 };
 use plan::episodes::admin::STEPS_MAX;
 use rand::{SeedableRng, seq::IndexedRandom};

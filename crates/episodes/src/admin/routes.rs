@@ -1,6 +1,7 @@
 //! The HTTP request that changes or reads an item, and the same as a `curl` command.
 
-use super::{Change, Family, listing::FORGOTTEN};
+use super::view::FORGOTTEN;
+use super::{Change, Family};
 use serde_json::{Value, json};
 
 pub(super) const EVICTIONS: &str = "evict-leader-scheduler";

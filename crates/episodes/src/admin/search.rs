@@ -1,7 +1,8 @@
 //! Runs episodes of administration until a goal is met, each on a new cluster.
 
 use super::{
-    AdminFinding, Bed, Fault, Server, Step, Trace,
+    AdminFinding, AdminObserver, Fault, Server, Step, Trace,
+    bed::Bed,
     execution::Execution,
     finding::rows,
     generate::{Draw, Generator},
@@ -11,7 +12,7 @@ use super::{
     trace::End,
 };
 use crate::searching::{Bench, Failure as _, Failures, Findings, Group};
-use crate::{Observer, Totals, Trouble};
+use crate::{Totals, Trouble};
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
@@ -38,7 +39,7 @@ pub enum Goal {
 
 struct Runner<'a> {
     bed: &'a mut dyn Bed,
-    observer: &'a mut dyn Observer,
+    observer: &'a mut dyn AdminObserver,
     totals: Totals,
     untested: BTreeSet<String>,
     /// The items whose change has ended a server.
@@ -49,7 +50,7 @@ struct Runner<'a> {
 }
 
 /// Runs episodes on a cluster.
-pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Totals {
+pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn AdminObserver) -> Totals {
     let (totals, untested, culprits, wanted) = Default::default();
     let deadline = Duration::MAX;
     let mut findings =

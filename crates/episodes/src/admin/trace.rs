@@ -1,6 +1,9 @@
 //! What a history keeps of an episode: each request, its response, and what the servers then showed.
 
-use super::{Family, Step, View, model::VIEWS};
+use super::{
+    Family, Step,
+    view::{VIEWS, View},
+};
 use plan::episodes::admin::STEPS_MAX;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};

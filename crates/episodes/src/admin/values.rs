@@ -1,6 +1,7 @@
 //! The types of settings, as their values show them: equality across spellings, and other values.
 
-use super::{View, fits};
+use super::fits;
+use super::view::View;
 use serde_json::{Value, json};
 
 const MIB: f64 = 1_048_576.0;

@@ -1,6 +1,8 @@
 //! Checks that transactions are atomic, end as their clients were told, and stay as they ended.
 
-use super::{Subject, Symptom, Versions, Violation, is_undecided, shown_value};
+use super::versions::Versions;
+use super::violation::{Symptom, Violation};
+use super::{Subject, is_undecided, shown_value};
 use crate::{
     episode::KeyName,
     trace::{ClientRecord, End, Event, KeyOp, Method, Record, Records, Trace, Ts},

@@ -4,7 +4,9 @@
 //! response contradicts the MVCC records, and every client was justified. Otherwise the trace does
 //! not show who did.
 
-use super::{Symptom, Versions, Violation, commits};
+use super::commits;
+use super::versions::Versions;
+use super::violation::{Symptom, Violation};
 use crate::{
     episode::KeyName,
     trace::{Call, End, Event, Flag, KeyRequest, Method, Trace, Ts},

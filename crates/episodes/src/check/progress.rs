@@ -1,6 +1,7 @@
 //! Checks that requests can succeed, and that nothing is left at the end.
 
-use super::{Subject, Symptom, Violation, subject};
+use super::violation::{Symptom, Violation};
+use super::{Subject, subject};
 use crate::{
     episode::Kind,
     trace::{

@@ -1,6 +1,7 @@
 //! Checks that a range delete removes all records and locks inside its range, and none outside.
 
-use super::{Subject, Symptom, Violation};
+use super::Subject;
+use super::violation::{Symptom, Violation};
 use crate::{
     sequence::records,
     trace::{KeyOp, RangeDeleted, Trace},

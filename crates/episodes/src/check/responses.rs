@@ -1,9 +1,12 @@
 //! Checks what responses say about the data: values, and the reasons for rejections.
 
-use super::{Subject, Symptom, Versions, Violation, is_undecided, shown_ts, shown_value};
+use super::versions::Versions;
+use super::violation::{Symptom, Violation};
+use super::{Subject, is_undecided, shown_value};
 use crate::episode::KeyName;
 use crate::trace::{
     Call, Condition, End, Event, Flag, KeyError, MAX_TS, Method, Read, Response, Trace, Ts,
+    shown_ts,
 };
 use std::collections::BTreeSet;
 

@@ -1,6 +1,7 @@
 //! A correct trace, and one alteration of it for each guarantee.
 
-use super::{Party, Symptom, by_elimination, culprit, violations};
+use super::violation::Symptom;
+use super::{Party, by_elimination, culprit, violations};
 use crate::trace::Trace;
 use serde_json::{Value, json};
 

@@ -3,10 +3,9 @@
 mod mechanisms;
 
 use super::{KNOWN_BUGS, explain};
-use crate::{
-    Finding,
-    check::{self, Symptom, Symptom::*},
-};
+use crate::check::Symptom;
+use crate::check::Symptom::*;
+use crate::{Finding, check};
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, path::Path};
 

@@ -1,14 +1,14 @@
 //! Executes waves for a search, counts what took effect, and finds the sequence behind a crash.
 
 use super::{
-    Bed, Call, Format, RawFinding, Response, Sequence, Trace,
+    Bed, Call, Format, RawFinding, RawObserver, Response, Sequence, Trace,
     finding::{Failed, is_race, is_slow},
     known,
     overlap::Overlaps,
     rows, share_wave,
 };
 use crate::searching::{Bench, Failure, Failures, Group};
-use crate::{Observer, Totals, Trouble};
+use crate::{Totals, Trouble};
 use std::{cmp::Reverse, time::Duration};
 
 /// A race does not show every time, so a replay executes its sequence up to this often.
@@ -30,7 +30,7 @@ const PAST_WAVES_MAX: usize = 200;
 
 pub(super) struct Runner<'a> {
     pub bed: &'a mut dyn Bed,
-    observer: &'a mut dyn Observer,
+    observer: &'a mut dyn RawObserver,
     pub totals: Totals,
     /// The first failure of each finding.
     pub seen: Vec<Failed>,
@@ -44,7 +44,7 @@ pub(super) struct Runner<'a> {
 }
 
 impl<'a> Runner<'a> {
-    pub fn new(bed: &'a mut dyn Bed, observer: &'a mut dyn Observer) -> Self {
+    pub fn new(bed: &'a mut dyn Bed, observer: &'a mut dyn RawObserver) -> Self {
         let (totals, seen, upcoming, ahead) = Default::default();
         Self { bed, observer, totals, seen, past: Vec::new(), wanted: None, upcoming, ahead }
     }

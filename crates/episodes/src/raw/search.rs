@@ -4,14 +4,14 @@
 //! whose data ages from wave to wave.
 
 use super::{
-    Bed, Flag, Format, Library, Sequence, Verb,
+    Bed, Flag, Format, Library, RawObserver, Sequence, Verb,
     finding::is_slow,
     generate::Generator,
     library::LibraryGenerator,
     runner::{Runner, reading_episodes},
 };
 use crate::searching::{Bench, Failure, Findings};
-use crate::{Observer, Totals, Trouble};
+use crate::{Totals, Trouble};
 use std::time::Duration;
 
 const TURN_MAX: Duration = Duration::from_secs(100);
@@ -37,7 +37,7 @@ pub enum Goal {
 }
 
 /// Runs sequences on a cluster.
-pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn Observer) -> Totals {
+pub fn run(goal: &Goal, bed: &mut dyn Bed, observer: &mut dyn RawObserver) -> Totals {
     let library = bed.library().map(|library| (library.name, library.version));
     let mut findings = Findings::on(Runner::new(bed, observer));
     let result = match goal {

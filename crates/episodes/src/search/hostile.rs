@@ -4,9 +4,11 @@
 //! Each client takes a timestamp, and then reads, locks, prewrites and commits one key. It repeats a
 //! request until that succeeds.
 
-use super::{Goal, Observer, run};
+use super::{Goal, run};
+use crate::observer::Observer;
 use crate::{
-    Abilities, CallId, ClusterEvent, Finding, Job, News, Patience, Testbed, Totals, Trouble,
+    Abilities, CallId, ClusterEvent, Finding, InterleavingObserver, Job, News, Patience, Testbed,
+    Totals, Trouble,
 };
 use bytes::Bytes;
 use histories::{Key, Outcome};
@@ -191,13 +193,16 @@ impl Testbed for Hostile {
 #[derive(Default)]
 struct Reread(Vec<String>);
 
-impl Observer for Reread {
+impl InterleavingObserver for Reread {
     fn found(&mut self, finding: &Finding, _: bool) {
         let stored: Finding = serde_json::from_value(json!(finding)).expect("its format");
         let reports = stored.reports().expect("well formed");
         assert!(!reports.is_empty());
         self.0.extend(reports.into_iter().map(|it| it.sentence));
     }
+}
+
+impl Observer for Reread {
     fn should_stop(&self) -> bool {
         false
     }

@@ -19,11 +19,11 @@ mod totals;
 
 use crate::searching::{Bench, Findings};
 use crate::{
-    check::{self, Severity},
+    check::{self, Severity, Violation},
     episode::Episode,
     finding::{Finding, Totals},
+    observer::Observer,
     scheduler::{self, Chooser, Executed},
-    sequence::SequenceRow,
     testbed::{Testbed, Trouble},
 };
 use collection::Collection;
@@ -45,44 +45,15 @@ pub enum Goal {
     Shrink(Vec<Episode>, Duration),
 }
 
-/// Follows a run.
-pub trait Observer {
+/// Follows a search of interleavings.
+pub trait InterleavingObserver: Observer {
     /// A finding is new, or has its final episode and count.
     fn found(&mut self, finding: &Finding, is_new: bool);
-
-    /// The same for a finding of raw sequences.
-    fn found_raw(&mut self, _finding: &crate::raw::RawFinding, _is_new: bool) {}
-
-    /// The same for a finding of administration.
-    fn found_admin(&mut self, _finding: &crate::admin::AdminFinding, _is_new: bool) {}
-
-    /// An episode of administration has run.
-    fn administered(&mut self, _trace: &crate::admin::Trace) {}
-
-    /// Waits until PD has acted on an order of administration. Returns false if it has not.
-    fn audit(
-        &mut self,
-        _order: crate::admin::Order,
-        _given: Result<crate::admin::OrderedStores, crate::admin::NotGiven>,
-    ) -> bool {
-        false
-    }
-
-    /// A given episode has run, with these requests and responses.
-    fn replayed(&mut self, _sequence: &[SequenceRow]) {}
-
-    /// Returns true if an earlier run of the same search has shown a known bug.
-    fn has_seen(&self, _bug: &str) -> bool {
-        false
-    }
-
-    /// Returns true if the run should end now.
-    fn should_stop(&self) -> bool;
 }
 
 struct Runner<'a> {
     bed: &'a mut dyn Testbed,
-    observer: &'a mut dyn Observer,
+    observer: &'a mut dyn InterleavingObserver,
     began_ns: u64,
     /// The number of the next episode's keys.
     number: u64,
@@ -96,7 +67,7 @@ struct Runner<'a> {
 }
 
 /// Runs episodes on a testbed.
-pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn Observer) -> Totals {
+pub fn run(goal: &Goal, bed: &mut dyn Testbed, observer: &mut dyn InterleavingObserver) -> Totals {
     let (began_ns, records_all) = (bed.now_ns(), matches!(goal, Goal::Replay(_)));
     let abilities = bed.abilities();
     let library = abilities.library.clone().map(|name| (name, abilities.library_version.clone()));
@@ -160,7 +131,7 @@ impl Runner<'_> {
         self.number += 1;
         totals::count(&mut self.totals, &executed);
         let history = std::mem::take(&mut executed.history);
-        let is_wrong = |it: &check::Violation| it.symptom.severity() == Severity::WrongData;
+        let is_wrong = |it: &Violation| it.symptom.severity() == Severity::WrongData;
         let has_wrong_data = check::violations(&executed.trace).iter().any(is_wrong);
         if !has_wrong_data {
             note_anomaly(&history, &mut executed);

@@ -1,8 +1,10 @@
 //! Runs on a scripted testbed whose clients fail at once: what is counted, found and shrunk.
 
-use super::{Goal, Observer, run};
+use super::{Goal, run};
+use crate::observer::Observer;
 use crate::{
-    Abilities, CallId, ClusterEvent, Finding, Job, News, Patience, Testbed, Totals, Trouble,
+    Abilities, CallId, ClusterEvent, Finding, InterleavingObserver, Job, News, Patience, Testbed,
+    Totals, Trouble,
 };
 use bytes::Bytes;
 use histories::{Key, Outcome};
@@ -87,10 +89,13 @@ impl Testbed for Scripted {
 #[derive(Default)]
 struct Found(BTreeMap<u32, Finding>);
 
-impl Observer for Found {
+impl InterleavingObserver for Found {
     fn found(&mut self, finding: &Finding, _: bool) {
         self.0.insert(finding.number(), finding.clone());
     }
+}
+
+impl Observer for Found {
     fn should_stop(&self) -> bool {
         false
     }

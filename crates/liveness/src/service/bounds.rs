@@ -4,13 +4,18 @@
 //! dip during healing counts too. They prove nothing without a steady baseline that meets them.
 
 use super::{
-    Relapses,
     faults::{Goal, Period, WINDOW, baseline, goals},
-    limits::ServiceBounds,
-    series::{Level, Series, start_ns},
+    series::{Series, start_ns},
 };
 use crate::{
-    conditions::Conditions, starvation::starved, times::NS_PER_MS, timing::Bound,
+    conditions::Conditions,
+    service_level::{
+        limits::ServiceBounds,
+        measured::{Level, Relapses},
+    },
+    starvation::starved,
+    times::NS_PER_MS,
+    timing::Bound,
     violation::Violation,
 };
 use std::ops::Range;

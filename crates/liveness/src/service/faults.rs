@@ -1,12 +1,15 @@
 //! Measures the service before, during and after each fault, and the time until it was back.
 
-use super::{
-    Relapses, ServiceBounds,
-    series::{Level, Series, start_ns},
+use super::series::{Series, start_ns};
+use crate::{
+    Check, FaultSpan,
+    service_level::{
+        limits::ServiceBounds,
+        measured::{FaultService, Level, Relapses},
+    },
+    times::NS_PER_MS,
 };
-use crate::{Check, FaultSpan, times::NS_PER_MS};
 use histories::{FaultEvent, fault::field};
-use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, ops::Range};
 
 /// The slices over which throughput and p99 are compared with a bound: five seconds.
@@ -16,35 +19,6 @@ const WARM_UP_NS: u64 = 2_000_000_000;
 /// Without a bound, p99 is back at this many times its baseline, or at `USUAL_P99_US`.
 const P99_TIMES: u64 = 3;
 const USUAL_P99_US: u64 = 100_000;
-
-/// The service around one fault.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct FaultService {
-    /// The fault's index in the plan.
-    pub fault: u64,
-    /// Its name.
-    pub name: String,
-    /// The service since the previous fault.
-    pub before: Level,
-    /// The service from its start until it was healed or the next fault began.
-    pub during: Level,
-    /// The service from then until the next fault.
-    pub after: Level,
-    /// The time from its start until throughput stayed within its bound; `None` if it did not
-    /// before the next fault.
-    pub throughput_back_ms: Option<u64>,
-    /// The same for p99.
-    pub p99_back_ms: Option<u64>,
-    /// The first recovery of throughput, if it did not last.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub throughput_relapses: Option<Relapses>,
-    /// The same for p99.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub p99_relapses: Option<Relapses>,
-    /// Each store's peak of resident memory before, during and after it.
-    pub memory_mib: BTreeMap<u64, [Option<u64>; 3]>,
-}
 
 /// A fault in time.
 #[derive(Debug, Clone, Default)]

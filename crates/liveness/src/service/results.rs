@@ -5,14 +5,17 @@
 use super::{
     bounds::{Experiment, times},
     faults::{Goal, Period, WINDOW},
-    limits::{ServiceBounds, ServiceLimit},
-    series::{Level, Series, start_ns},
+    series::{Series, start_ns},
 };
 use crate::{
     bound_results::{ABSENT, of_violations, result},
     context::{Context, MAYBE_STOPPED},
     exceeded::Exceeded,
     gaps::Gap,
+    service_level::{
+        limits::{ServiceBounds, ServiceLimit},
+        measured::Level,
+    },
     times::{AFTERMATH_NS, NS_PER_MS},
 };
 use findings::{Requested, Status, excuse::Ground};

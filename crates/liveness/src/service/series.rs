@@ -1,36 +1,22 @@
 //! The samples of a run, added up by slices of time.
 
-use super::sample::{SLICE_NS, Sample, slice};
-use crate::{conditions::Conditions, observation::Observation};
+use crate::{
+    conditions::Conditions,
+    observation::Observation,
+    service_level::{
+        measured::Level,
+        sample::{SLICE_NS, Sample, slice},
+    },
+};
 use histories::{EventRef, WhatRef};
-use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, ops::Range};
 
 /// A longer sample counts as a gap: the tester stood still, or the history is forged.
 const SAMPLE_NS_MAX: u64 = 60_000_000_000;
 
-/// The service in some time.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct Level {
-    /// The length of that time.
-    pub length_ms: u64,
-    /// The successful operations in it.
-    pub successes: u64,
-    /// The 99th percentile of latency, from when requests were due; 0 if none was.
-    pub p99_us: u64,
-}
-
-impl Level {
-    /// The successes per second.
-    pub fn per_s(self) -> f64 {
-        self.successes as f64 * 1e3 / self.length_ms.max(1) as f64
-    }
-}
-
 #[derive(Debug, Clone, Default)]
 struct Slice {
-    successes: u32,
+    pub(crate) successes: u32,
     latencies: Vec<(u32, u32)>,
 }
 

@@ -15,6 +15,7 @@ mod log_backup;
 mod memory_engine;
 mod names;
 mod pairs;
+mod query;
 mod reader;
 mod scratch;
 mod servers;
@@ -28,11 +29,11 @@ pub mod wire {
     include!(concat!(env!("OUT_DIR"), "/wire.rs"));
 }
 
-pub use diagnostics::inspect_supported;
-pub use diagnostics::{compact, inspect};
+pub use diagnostics::{compact, inspect, inspect_supported};
 pub use flashback::{FlashedBack, abandon_flashbacks, flash_back};
 pub use names::{ReadOption, ReadPath, Via};
-pub use reader::{Query, Reader, Seen};
+pub use query::{Query, Seen};
+pub use reader::Reader;
 pub use scratch::Scratch;
 pub use servers::{Error, Http, Route, Server, Servers};
 pub use table::{Layout, Table, column};

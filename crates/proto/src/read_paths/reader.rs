@@ -1,49 +1,13 @@
 //! One reader of a few tables, with the state that TiDB and BR keep between reads.
 
+use super::query::{Query, Seen};
 use crate::read_paths::{
-    Error, ReadOption, ReadPath, Route, Servers, Table, Via, backup,
+    Error, ReadPath, Servers, Table, Via, backup,
     coprocessor::{self, Coprocessor},
     log_backup::LogBackup,
     memory_engine, pairs, stored,
 };
-use crate::{
-    kvrpcpb::{Context, IsolationLevel},
-    metapb::Peer,
-};
-use std::collections::{BTreeMap, BTreeSet};
-
-/// What to read.
-#[derive(Debug, Clone, Default)]
-pub struct Query {
-    /// The timestamp of the snapshot.
-    pub ts: u64,
-    /// For an incremental backup, the timestamp of the full one; otherwise 0.
-    pub since: u64,
-    /// The options.
-    pub options: BTreeSet<ReadOption>,
-    /// The start timestamps of transactions that cannot commit at or before `ts`.
-    pub resolved_locks: Vec<u64>,
-    /// The start timestamps of transactions that committed at or before `ts`.
-    pub committed_locks: Vec<u64>,
-}
-
-/// What a read returned.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Seen {
-    /// The named keys that exist, by their handles, each with its column if that was read.
-    pub rows: BTreeMap<i64, Option<Vec<u8>>>,
-    /// The timestamp of the snapshot. A log backup ends at its checkpoint.
-    pub ts: u64,
-    /// If some rows came from TiDB's cache, the timestamp of the read that put them there.
-    pub cached_at: Option<u64>,
-    /// True if the in-memory engine held the table at this timestamp.
-    pub is_in_memory: bool,
-    /// In a concurrent restore, the GC fence of each row that the copy has, but hides.
-    pub gc_fences: BTreeMap<i64, u64>,
-    /// In a concurrent restore from the log, the rows that pipelined transactions still locked
-    /// after `ts`, with their start timestamps.
-    pub flushed_locks: BTreeMap<i64, u64>,
-}
+use std::collections::BTreeMap;
 
 /// Reads tables by any path. [`Self::close`] undoes what it has set up in the cluster.
 #[derive(Debug, Default)]
@@ -58,38 +22,6 @@ pub struct Reader {
     is_logging: bool,
     /// True if clients keep writing the tables while it reads.
     is_concurrent: bool,
-}
-
-impl Query {
-    /// A plain read at a timestamp.
-    pub fn at(ts: u64) -> Self {
-        Self { ts, ..Self::default() }
-    }
-
-    pub(crate) fn has(&self, option: ReadOption) -> bool {
-        self.options.contains(&option)
-    }
-
-    pub(crate) fn peer(&self, route: &Route) -> Peer {
-        let follower = route.region.peers.iter().find(|it| it.id != route.leader.id);
-        *follower.filter(|_| self.has(ReadOption::Follower)).unwrap_or(&route.leader)
-    }
-
-    pub(crate) fn context(&self, route: &Route) -> Context {
-        let isolation = match () {
-            () if self.has(ReadOption::ReadCommitted) => IsolationLevel::Rc,
-            () if self.has(ReadOption::CheckTs) => IsolationLevel::RcCheckTs,
-            () => IsolationLevel::Si,
-        };
-        Context {
-            peer: Some(self.peer(route)),
-            replica_read: self.peer(route) != route.leader,
-            isolation_level: isolation.into(),
-            resolved_locks: self.resolved_locks.clone(),
-            committed_locks: self.committed_locks.clone(),
-            ..route.context()
-        }
-    }
 }
 
 impl Reader {

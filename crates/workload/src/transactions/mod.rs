@@ -9,7 +9,8 @@ mod table;
 
 pub use draft::Draft;
 
-use super::{Values, keys::Chooser};
+use super::keys::Chooser;
+use crate::values::Values;
 use histories::{Answer, Key, Mode, Operation, Seen, Step};
 use plan::{
     config::{TransactionConfig, TransactionMode, WorkloadName},

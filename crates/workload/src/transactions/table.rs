@@ -4,7 +4,7 @@
 //! TiDB does it. Index entries sort after all rows, so they are usually in another region.
 
 use super::{Draft, Transactions, draft::for_update};
-use crate::Values;
+use crate::values::Values;
 use histories::{Key, Mode, Scan, Seen, Step, Value};
 use rand::RngExt;
 

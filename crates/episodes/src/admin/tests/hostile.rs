@@ -4,7 +4,11 @@
 use super::{stand_in::StandIn, stores::Stores};
 use crate::{
     Observer, Totals, Trouble,
-    admin::{AdminFinding, Bed, Fault, Goal, Reply, Request, Servers, Trace, run},
+    admin::{
+        AdminFinding, AdminObserver, Fault, Goal, Reply, Request, Trace,
+        bed::{Bed, Servers},
+        run,
+    },
 };
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
@@ -112,16 +116,19 @@ impl Bed for Hostile {
 #[derive(Default)]
 struct Reread(usize);
 
-impl Observer for Reread {
-    fn found(&mut self, _: &crate::Finding, _: bool) {}
+impl AdminObserver for Reread {
     fn found_admin(&mut self, finding: &AdminFinding, _: bool) {
         let stored: AdminFinding = serde_json::from_value(json!(finding)).expect("its format");
         assert!(stored.report().expect("well formed").is_some());
     }
+
     fn administered(&mut self, trace: &Trace) {
         let stored: Trace = serde_json::from_value(json!(trace)).expect("its format");
         self.0 += stored.reports().expect("well formed").1.len();
     }
+}
+
+impl Observer for Reread {
     fn should_stop(&self) -> bool {
         false
     }

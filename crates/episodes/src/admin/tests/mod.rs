@@ -5,22 +5,23 @@ mod stand_in;
 mod stores;
 
 use super::*;
+use crate::admin::AdminObserver;
 use crate::{FindingReport, Observer, Severity, Totals};
 use serde_json::json;
 use stand_in::{Flaw, StandIn};
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, time::Duration};
 
 #[derive(Default)]
 struct Reports(Vec<FindingReport>);
 
-impl Observer for Reports {
-    fn found(&mut self, _: &crate::Finding, _: bool) {}
-
+impl AdminObserver for Reports {
     fn found_admin(&mut self, finding: &AdminFinding, is_new: bool) {
         let stored: AdminFinding = serde_json::from_value(json!(finding)).expect("the same format");
         self.0.extend(stored.report().expect("well formed").filter(|_| !is_new));
     }
+}
 
+impl Observer for Reports {
     fn should_stop(&self) -> bool {
         false
     }

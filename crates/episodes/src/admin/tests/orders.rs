@@ -3,7 +3,10 @@
 use super::stand_in::{Flaw, StandIn};
 use crate::{
     Observer,
-    admin::{Fault, NotGiven, Order, OrderedStores, execution::Execution, orders::give_all},
+    admin::{
+        AdminObserver, Fault, NotGiven, Order, OrderedStores, execution::Execution,
+        orders::give_all,
+    },
 };
 
 struct Audit {
@@ -11,14 +14,14 @@ struct Audit {
     heard: Vec<Result<OrderedStores, NotGiven>>,
 }
 
-impl Observer for Audit {
-    fn found(&mut self, _: &crate::Finding, _: bool) {}
-
+impl AdminObserver for Audit {
     fn audit(&mut self, order: Order, given: Result<OrderedStores, NotGiven>) -> bool {
         self.heard.push(given);
         self.unmet != Some(order)
     }
+}
 
+impl Observer for Audit {
     fn should_stop(&self) -> bool {
         false
     }

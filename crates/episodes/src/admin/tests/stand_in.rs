@@ -3,7 +3,10 @@
 use super::stores::Stores;
 use crate::{
     Trouble,
-    admin::{Bed, Fault, Reply, Request, Server, Servers},
+    admin::{
+        Fault, Reply, Request, Server,
+        bed::{Bed, Servers},
+    },
 };
 use serde_json::{Value, json};
 use std::time::Duration;

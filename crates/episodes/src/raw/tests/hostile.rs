@@ -2,7 +2,8 @@
 //! accept all that it records.
 
 use super::*;
-use crate::{Finding, Observer, Totals};
+use crate::raw::RawObserver;
+use crate::{Observer, Totals};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
@@ -102,13 +103,15 @@ impl Bed for Hostile {
 #[derive(Default)]
 struct Reread(usize);
 
-impl Observer for Reread {
-    fn found(&mut self, _: &Finding, _: bool) {}
+impl RawObserver for Reread {
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
         let stored: RawFinding = serde_json::from_value(json!(finding)).expect("its format");
         assert!(!stored.reports().expect("well formed").is_empty(), "{stored:?}");
         self.0 += usize::from(is_new);
     }
+}
+
+impl Observer for Reread {
     fn should_stop(&self) -> bool {
         false
     }

@@ -1,7 +1,8 @@
 //! Replays on stores whose reads are too quick, too late, or slow enough for their race.
 
 use super::*;
-use crate::{Finding, Observer};
+use crate::Observer;
+use crate::raw::RawObserver;
 use std::ops::Range;
 
 /// Its second step lasts until 50 µs, and the write within it from 20 to 30 µs.
@@ -68,13 +69,13 @@ impl Bed for Timed {
 
 struct NoFindings;
 
-impl Observer for NoFindings {
-    fn found(&mut self, _: &Finding, _: bool) {}
-
+impl RawObserver for NoFindings {
     fn found_raw(&mut self, _: &RawFinding, _: bool) {
         panic!("the responses are correct");
     }
+}
 
+impl Observer for NoFindings {
     fn should_stop(&self) -> bool {
         false
     }

@@ -1,7 +1,8 @@
 //! The generator, and the search on a bed that only pretends to have stores.
 
 use super::{super::generate::Generator, *};
-use crate::{Finding, Observer, Totals};
+use crate::raw::RawObserver;
+use crate::{Observer, Totals};
 
 #[test]
 fn generated_sequences_are_valid_repeatable_and_use_every_verb_and_flag() {
@@ -79,13 +80,13 @@ impl Bed for Brittle {
 #[derive(Default)]
 struct Final(Vec<RawFinding>, &'static str);
 
-impl Observer for Final {
-    fn found(&mut self, _: &Finding, _: bool) {}
-
+impl RawObserver for Final {
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
         self.0.extend((!is_new).then(|| finding.clone()));
     }
+}
 
+impl Observer for Final {
     fn has_seen(&self, bug: &str) -> bool {
         self.1 == bug
     }

@@ -1,6 +1,6 @@
 //! The user's bounds on the service, and what a verdict stores of each.
 
-use super::series::Level;
+use super::measured::Level;
 use crate::timing::Check;
 use serde::{Deserialize, Serialize};
 
