@@ -5,6 +5,7 @@
 //! version and a checksum in Cargo.lock, and `cargo build` needs neither Node nor a second
 //! registry. Cargo names the folder of the sources, and downloads them if they are missing.
 
+use serde_json::Value;
 use std::{
     env, fs,
     path::{Path, PathBuf},
@@ -24,7 +25,7 @@ fn main() {
 }
 
 /// Returns the output of `cargo metadata`, which also knows vendored and replaced sources.
-fn metadata() -> String {
+fn metadata() -> Value {
     let [cargo, target] = ["CARGO", "TARGET"].map(|name| env::var(name).expect("Cargo sets it"));
     let output = Command::new(cargo)
         .args(["metadata", "--format-version=1", "--locked", "--filter-platform", &target])
@@ -37,15 +38,14 @@ fn metadata() -> String {
          build:\n{}",
         String::from_utf8_lossy(&output.stderr)
     );
-    String::from_utf8(output.stdout).expect("JSON is UTF-8")
+    serde_json::from_slice(&output.stdout).expect("Cargo prints JSON")
 }
 
 /// Returns the carrier's folder according to the metadata.
-fn carrier_in(text: &str) -> Option<PathBuf> {
-    // Only one field of one package is needed, which is not worth a JSON reader in the build
-    // script.
-    let from = text.find(&format!("\"name\":\"{CARRIER}\",\"version\""))?;
-    let manifest = text[from..].split("\"manifest_path\":\"").nth(1)?.split('"').next()?;
+fn carrier_in(metadata: &Value) -> Option<PathBuf> {
+    let packages = metadata["packages"].as_array()?;
+    let carrier = packages.iter().find(|package| package["name"] == CARRIER)?;
+    let manifest = carrier["manifest_path"].as_str()?;
     Path::new(manifest).parent().map(Path::to_owned)
 }
 

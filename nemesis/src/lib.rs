@@ -15,6 +15,7 @@ mod disturbance;
 mod fault;
 pub mod gate;
 mod injection;
+pub mod polling;
 mod schedule;
 mod view;
 
@@ -41,8 +42,7 @@ pub use injection::{
     shared_state::SharedState,
     steps::{PATIENCE_FIELD, TAKES_MAJORITY_FIELD},
 };
-pub use schedule::{FAULTS_MAX, Pace, standard_schedule};
-pub use schedule::{Stalls, schedule_with_races};
+pub use schedule::{FAULTS_MAX, Pace, Stalls, schedule_with_races, standard_schedule};
 pub use view::{
     Pds, Pending, ProcessState, Region, RegionId, SeenProcess, Store, StoreId, TargetError,
     membership::Membership,

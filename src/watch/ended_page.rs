@@ -8,11 +8,9 @@ use crate::{
     watch::live::{End, Live},
 };
 use judge::{JudgeError, Verdict};
+use nemesis::polling::poll_until_blocking;
 use run_directory::{RunDirectory, shown_path};
-use std::{
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::time::Duration;
 use tokio::runtime::Runtime;
 
 /// The longest wait for the pages that are open.
@@ -76,11 +74,8 @@ impl EndedPage {
         let file = report.is_some().then_some(html);
         let Conclusion { verdict, reason } = conclusion;
         live.past().ended(End { verdict, reason, report, file });
-        let until = Instant::now() + PATIENCE;
         // A page closes its connection once it has the report.
-        while live.past().pages() > 0 && Instant::now() < until {
-            sleep(LOOK_EVERY);
-        }
+        poll_until_blocking(PATIENCE, LOOK_EVERY, || live.past().pages() == 0);
         drop(live);
         runtime.shutdown_background();
     }

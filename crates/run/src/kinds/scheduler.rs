@@ -8,12 +8,13 @@ use crate::{
     observers::audit::orders::OrderAudit,
     recording::Recording,
     stage::session::{Session, save_finding},
+    testbeds::{History, SearchObserver},
 };
 use checker::HistoryVerdict;
 use episodes::{
-    Finding, FindingReport, Observer, SequenceRow, Totals,
-    admin::{AdminFinding, NotGiven, Order, OrderedStores, Trace},
-    raw::RawFinding,
+    Finding, FindingReport, InterleavingObserver, Observer, SequenceRow, Totals,
+    admin::{AdminFinding, AdminObserver, NotGiven, Order, OrderedStores, Trace},
+    raw::{RawFinding, RawObserver},
 };
 use evidence::{
     Record,
@@ -57,8 +58,8 @@ type Scheduler<Listed> = fn(
     &Plan,
     Listed,
     (&Arc<UnderTest>, &Handle),
-    &dyn crate::testbeds::History,
-    &mut dyn Observer,
+    &dyn History,
+    &mut dyn SearchObserver,
 ) -> Result<Totals, String>;
 
 impl Session<'_> {
@@ -163,7 +164,7 @@ impl Findings {
     }
 }
 
-impl Observer for Findings {
+impl InterleavingObserver for Findings {
     fn found(&mut self, finding: &Finding, is_new: bool) {
         self.record(finding.events());
         let plan = self.plan.with_episodes(vec![finding.episode().clone()]);
@@ -171,7 +172,9 @@ impl Observer for Findings {
         let Some(report) = finding.report().ok().flatten().filter(|_| is_new) else { return };
         self.announce(&report);
     }
+}
 
+impl RawObserver for Findings {
     fn found_raw(&mut self, finding: &RawFinding, is_new: bool) {
         self.record(finding.events());
         let plan = self.plan.with_sequences(vec![finding.sequence().clone()]);
@@ -180,7 +183,9 @@ impl Observer for Findings {
             self.announce(report);
         }
     }
+}
 
+impl AdminObserver for Findings {
     fn found_admin(&mut self, finding: &AdminFinding, is_new: bool) {
         self.record(finding.events());
         let steps = finding.trace.steps();
@@ -197,7 +202,9 @@ impl Observer for Findings {
     fn audit(&mut self, order: Order, given: Result<OrderedStores, NotGiven>) -> bool {
         Handle::current().block_on(self.orders.audit(order, given, &self.stop))
     }
+}
 
+impl Observer for Findings {
     fn replayed(&mut self, sequence: &[SequenceRow]) {
         for (number, row) in (1..).zip(sequence).filter(|_| text::is_verbose()) {
             self.progress.line(&format!("{number:>2} {:<7} {}", row.client, row.text()));
@@ -213,7 +220,7 @@ impl Observer for Findings {
     }
 }
 
-impl crate::testbeds::History for Recording {
+impl History for Recording {
     fn now_ns(&self) -> u64 {
         Self::now_ns(self)
     }

@@ -96,7 +96,7 @@ impl<'a> Subscribers<'a> {
         let feed = Arc::new(feed);
         let libraries = &session.workers.libraries;
         for library in libraries.lone.iter().chain([&libraries.busy]) {
-            library.log_relocks(&feed);
+            library.log_relocks(feed.clone());
         }
         let progress = FeedProgress::new([range.clone()], first_ts);
         let (terminal, is_ending) = (session.progress, watch::Sender::new(false));

@@ -5,7 +5,7 @@
 
 use super::observer::{Observer, Step};
 use crate::stage::{session::Session, transaction_features};
-use client::{DirectClient, direct::WaitLog};
+use client::{DirectClient, WaitLog};
 use futures::{
     FutureExt, StreamExt,
     future::{BoxFuture, Either, join, join_all, ok, select},

@@ -12,7 +12,7 @@ pub mod measurement;
 pub(crate) mod previews;
 pub(crate) mod service_meter;
 
-use client::{RawKv, Reply, direct::called_by};
+use client::{RawKv, Reply, called_by};
 use clock::Clock;
 use evidence::{Record, outages::Outages, records::tester::Suspension};
 use histories::{

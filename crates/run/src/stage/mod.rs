@@ -25,8 +25,7 @@ use crate::{
     },
 };
 use client::{
-    DirectClient, DirectTransactions, RawKv, TransactionalOptions, direct::RequestLog,
-    pd_http::ServerBuild,
+    DirectClient, DirectTransactions, RawKv, RequestLog, TransactionalOptions, pd_http::ServerBuild,
 };
 use cluster_settings::profile::Profile;
 use evidence::{Promise, records::ending::RunEnded};

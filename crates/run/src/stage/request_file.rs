@@ -1,7 +1,7 @@
 //! Saves the requests of a run's transactions, as [`transactions::requests`] specifies them.
 
 use crate::recording::Recording;
-use client::direct::RequestLog;
+use client::RequestLog;
 use std::{io, path::Path};
 
 /// Writes the file, unless no transaction wrote a key. A failure does not fail the run.

@@ -1,8 +1,6 @@
 //! A client that stores the workload's values as TiDB's rows. The history has the plain values.
 
-use client::{
-    OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome, direct::TransactionEffect,
-};
+use client::{OpenTransaction, RawKv, ReplicaReads, Reply, RequestOutcome, TransactionEffect};
 use futures::{FutureExt, future::BoxFuture};
 use histories::{Answer, Mode, Operation, Seen, Step};
 use plan::Plan;
@@ -67,11 +65,11 @@ impl RawKv for Rows {
         self.0.use_options(options);
     }
 
-    fn log_waits(&self, log: &Arc<client::direct::WaitLog>) {
+    fn log_waits(&self, log: &Arc<client::WaitLog>) {
         self.0.log_waits(log);
     }
 
-    fn log_requests(&self, log: &Arc<client::direct::RequestLog>) {
+    fn log_requests(&self, log: &Arc<client::RequestLog>) {
         self.0.log_requests(log);
     }
 

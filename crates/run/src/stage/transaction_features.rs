@@ -1,10 +1,7 @@
 //! Maps a plan's features of transactions to the direct client's, and their effects to the history.
 
 use crate::{preflight::known_crashes, workers::Libraries};
-use client::{
-    direct::{TransactionEffect, TransactionFeatures},
-    pd_http::ServerBuild,
-};
+use client::{TransactionEffect, direct::TransactionFeatures, pd_http::ServerBuild};
 use evidence::records::transactions::OptionsUsed;
 use histories::fault::ModeEffect;
 use plan::{

@@ -3,18 +3,19 @@
 #[cfg(test)]
 mod tests;
 
-use crate::testbeds::{
-    History,
-    cluster::{Exits, HEALTHY_WITHIN, other},
-};
+use super::caller::{History, SearchObserver};
+use crate::testbeds::cluster::{Exits, HEALTHY_WITHIN, other};
 use client::PdHttp;
 use episodes::{
-    Observer, Totals, Trouble,
+    Totals, Trouble,
     admin::{self, Bed, Goal, Reply, Request, Server, Servers},
 };
 use futures::future::{join, join_all};
 use histories::fault::ExitKind;
-use nemesis::awake::Instant;
+use nemesis::{
+    awake::Instant,
+    polling::{poll_until, poll_until_blocking},
+};
 use plan::{Plan, episodes::admin::Fault, kind};
 use std::{sync::Arc, time::Duration};
 use targets::{
@@ -58,7 +59,7 @@ pub fn run(
     kind::Admin { episodes, shrink }: kind::Admin,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
-    observer: &mut dyn Observer,
+    observer: &mut dyn SearchObserver,
 ) -> Result<Totals, String> {
     let time = Duration::from_millis(plan.config.time_ms);
     let goal = if episodes.is_empty() {
@@ -125,11 +126,10 @@ impl Ports {
     async fn elect(&self) -> Result<(), Trouble> {
         let (old, began) = (self.leader_name().await, Instant::now());
         self.call(0, &Request { method: "POST", ..Server::Pd.get("leader/resign") }).await;
-        while old.is_some() && began.elapsed() < ELECTION_WITHIN {
-            if self.leader_name().await.is_some_and(|it| Some(it) != old) {
-                return Ok(());
-            }
-            sleep(STAGGER).await;
+        let has_changed = || async { self.leader_name().await.is_some_and(|new| Some(new) != old) };
+        let within = ELECTION_WITHIN.saturating_sub(began.elapsed());
+        if old.is_some() && poll_until(within, STAGGER, has_changed).await {
+            return Ok(());
         }
         Err(other("PD's leader did not change"))
     }
@@ -181,10 +181,7 @@ impl Bed for AdminCluster<'_> {
         let (config, runtime) = (self.plan.started(), &self.ports.runtime);
         runtime.block_on(self.change(move |it| it.start_afresh(&config).map_err(other)))?;
         // The exits of the old cluster are forgotten once the run has recorded them.
-        let began = Instant::now();
-        while self.target.unreported_exit().is_some() && began.elapsed() < RESPONSE_WITHIN {
-            std::thread::sleep(STAGGER);
-        }
+        poll_until_blocking(RESPONSE_WITHIN, STAGGER, || self.target.unreported_exit().is_none());
         runtime.block_on(self.target.restart_crashed()).map_err(other)?;
         runtime.block_on(self.target.await_healthy(HEALTHY_WITHIN)).map_err(other)
     }

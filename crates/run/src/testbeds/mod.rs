@@ -13,6 +13,7 @@
 //! `raft` is the proxy between the stores for Raft faults.
 
 mod admin;
+mod caller;
 mod clients;
 mod cluster;
 mod gate;
@@ -26,26 +27,19 @@ mod testbed;
 mod variety;
 
 pub use admin::{Ports, run as run_admin};
+pub use caller::{History, SearchObserver};
 pub use http_ports::HttpPorts;
 pub use raw::run as run_raw_sequences;
 
-use episodes::{Abilities, Goal, Observer, Totals};
+use episodes::{Abilities, Goal, Totals};
 use plan::{Plan, config::ClientName, kind::Interleavings};
 use proto::read_paths::ReadPath;
 use std::{sync::Arc, time::Duration};
 use targets::{servers::lacks::Subject, under_test::UnderTest};
 use tokio::runtime::Handle;
-use transactions::{Feature, Support, TransactionOption};
+use transactions::{Feature, TransactionOption};
 
-/// The history of a run.
-pub trait History {
-    /// Nanoseconds on its clock.
-    fn now_ns(&self) -> u64;
-    /// Appends operations.
-    fn record(&self, events: Vec<histories::Event>);
-    /// Counts operations for the progress, without recording them.
-    fn count(&self, _operations: u64) {}
-}
+use cluster::support;
 
 /// Runs a plan's interleavings on a healthy cluster. It must not be called on a thread of `runtime`.
 /// The error says why it could not begin.
@@ -54,7 +48,7 @@ pub fn run_transactions(
     Interleavings { episodes, shrink }: Interleavings,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
-    observer: &mut dyn Observer,
+    observer: &mut dyn SearchObserver,
 ) -> Result<Totals, String> {
     let mut abilities = abilities(plan, target, runtime);
     let mut released: Vec<_> = plan.config.workload.read_paths.iter().copied().collect();
@@ -131,10 +125,6 @@ fn abilities(plan: &Plan, target: &UnderTest, runtime: &Handle) -> Abilities {
     };
     abilities.options = TransactionOption::ALL.iter().copied().filter(is_possible).collect();
     abilities
-}
-
-fn support(target: &UnderTest) -> Support {
-    Support::of(target.builds().iter().map(|it| (it.component, &*it.version)))
 }
 
 /// Rejects an episode that would silently be another one on this cluster.

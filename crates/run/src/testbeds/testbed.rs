@@ -1,7 +1,7 @@
 //! The scheduler's [`Testbed`]: keeps the calls that have reached the gate, and their responses.
 
+use super::caller::History;
 use crate::testbeds::{
-    History,
     clients::Clients,
     cluster::{Cluster, other},
     gate::{Call, Caller, Gate, Notice, no_pd_leader},

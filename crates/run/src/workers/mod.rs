@@ -25,7 +25,7 @@ pub(crate) use recovery::RecoveryProbe;
 pub(crate) use trials::Trials;
 
 use crate::recording::{Client, Recording, service_meter::Stopwatch};
-use client::{Cause, RawKv, ReadFrom, Supervisor, direct::TransactionEffect};
+use client::{Cause, RawKv, ReadFrom, Supervisor, TransactionEffect};
 use futures::future::{try_join, try_join_all};
 use histories::{ClientId, FaultEvent, FaultStep, Key, Operation, Outcome, What, fault::field};
 use plan::config;

@@ -15,6 +15,7 @@ use nix::{
     },
     unistd::Pid,
 };
+use procfs::process::{Process, Task};
 use std::{
     collections::BTreeMap,
     fs, io,
@@ -39,13 +40,11 @@ pub(crate) struct StoppedThreads {
 
 /// Returns the name and id of each thread but the main one, in order.
 pub(crate) fn threads_of(process: &ProcessIdentity) -> Vec<(String, Pid)> {
-    let entries = fs::read_dir(format!("/proc/{}/task", process.pid)).into_iter().flatten();
-    let thread = |entry: fs::DirEntry| {
-        let id = entry.file_name().to_str()?.parse::<u32>().ok().filter(|it| *it != process.pid)?;
-        let name = fs::read_to_string(entry.path().join("comm")).ok()?;
-        Some((name.trim_end().to_owned(), Pid::from_raw(id.cast_signed())))
-    };
-    let mut all: Vec<_> = entries.flatten().filter_map(thread).collect();
+    let tasks = Process::new(process.pid.cast_signed()).and_then(|process| process.tasks());
+    let further = tasks.into_iter().flatten().flatten().filter(|task| task.tid != task.pid);
+    let named =
+        |task: Task| Some((task.stat().ok()?.comm.trim_end().to_owned(), Pid::from_raw(task.tid)));
+    let mut all: Vec<_> = further.filter_map(named).collect();
     all.sort();
     let now = ProcessIdentity::of(process.pid);
     if now.is_some_and(|it| it.start_ticks == process.start_ticks) { all } else { Vec::new() }
@@ -72,7 +71,7 @@ impl StoppedThreads {
     /// Returns true if a thread that was awake has stopped in its own code, as far as the kernel
     /// tells. On Arm it shows no system call for any stopped thread, so that alone would not do.
     pub fn interrupts_work(&self) -> bool {
-        self.awake.iter().filter_map(|it| read(*it, "syscall")).any(|it| it.starts_with('-'))
+        self.awake.iter().any(|thread| is_outside_system_calls(*thread))
     }
 
     /// Stops a thread for a moment. The error says what may prevent that.
@@ -94,14 +93,16 @@ impl StoppedThreads {
     }
 }
 
-fn read(thread: Pid, file: &str) -> Option<String> {
-    fs::read_to_string(format!("/proc/{thread}/task/{thread}/{file}")).ok()
+/// The kernel then shows the number -1 and no arguments, a form that `procfs` rejects.
+fn is_outside_system_calls(thread: Pid) -> bool {
+    let call = fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall"));
+    call.is_ok_and(|call| call.starts_with('-'))
 }
 
 fn is_awake(thread: Pid) -> bool {
-    // The state follows the name, which may have parentheses of its own.
-    let stat = read(thread, "stat").unwrap_or_default();
-    stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('R'))
+    let task =
+        Process::new(thread.as_raw()).and_then(|process| process.task_from_tid(thread.as_raw()));
+    task.and_then(|task| task.stat()).is_ok_and(|stat| stat.state == 'R')
 }
 
 fn hold(threads: &[Pid], ended: &Receiver<()>) -> Option<Duration> {
@@ -167,9 +168,8 @@ mod tests {
 
         #[track_caller]
         fn await_states(&self, wanted: &str) {
-            let state = |(_, id): (_, Pid)| {
-                Some(procfs::process::Process::new(id.as_raw()).ok()?.stat().ok()?.state)
-            };
+            let state =
+                |(_, id): (_, Pid)| Some(Process::new(id.as_raw()).ok()?.stat().ok()?.state);
             let states = || threads_of(&self.1).into_iter().filter_map(state).collect::<String>();
             let began = Instant::now();
             while states() != wanted {

@@ -3,6 +3,7 @@
 //! In: PD, and the `/metrics` of its stores every few seconds. Out: a sum for each event. A store's
 //! counters begin at zero in each process, so the sums add up the growth between two pages.
 
+use super::metrics_page::metric_samples;
 use client::{PdHttp, pd_http::PdStore};
 use futures::future::join_all;
 use histories::fault::ServerActivity;
@@ -19,6 +20,9 @@ const REST_PER_READ: u32 = 20;
 /// Tells one process of a store from the next.
 const STARTED: &str = "process_start_time_seconds";
 
+/// The name and the value of a label.
+type Label = (&'static str, &'static str);
+
 /// The way in which a series becomes a count.
 #[derive(Debug, Clone, Copy)]
 enum Counted {
@@ -29,32 +33,32 @@ enum Counted {
 }
 
 /// An event's name, its metric, the labels that a series must have, and how it is counted.
-const EVENTS: [(&str, &str, &[&str], Counted); 17] = {
+const EVENTS: [(&str, &str, &[Label], Counted); 17] = {
     use Counted::{Growth, Steps};
     const ADMIN: &str = "tikv_raftstore_admin_cmd_total";
     const ENGINE: &str = "tikv_engine_event_total";
-    const KV: &str = r#"db="kv""#;
-    const SUCCESS: &str = r#"status="success""#;
+    const KV: Label = ("db", "kv");
+    const SUCCESS: Label = ("status", "success");
     [
         // TiKV's count of applied snapshots shows a burst only when the next snapshot comes.
-        ("snapshots", "tikv_raftstore_raft_ready_handled_total", &[r#"type="snapshot""#], Growth),
-        ("ingestions", ENGINE, &[KV, r#"type="ingestion""#], Growth),
-        ("flushes", ENGINE, &[KV, r#"type="flush""#], Growth),
-        ("compactions", ENGINE, &[KV, r#"type="compaction""#], Growth),
-        ("log-compactions", ADMIN, &[r#"type="compact""#, SUCCESS], Growth),
+        ("snapshots", "tikv_raftstore_raft_ready_handled_total", &[("type", "snapshot")], Growth),
+        ("ingestions", ENGINE, &[KV, ("type", "ingestion")], Growth),
+        ("flushes", ENGINE, &[KV, ("type", "flush")], Growth),
+        ("compactions", ENGINE, &[KV, ("type", "compaction")], Growth),
+        ("log-compactions", ADMIN, &[("type", "compact"), SUCCESS], Growth),
         ("log-rewrites", "raft_engine_background_rewrite_bytes_count", &[], Growth),
-        ("splits", ADMIN, &[r#"type="batch-split""#, SUCCESS], Growth),
-        ("load-splits", "tikv_load_base_split_event", &[r#"type="ready_to_split""#], Growth),
-        ("merges", ADMIN, &[r#"type="commit_merge""#, SUCCESS], Growth),
+        ("splits", ADMIN, &[("type", "batch-split"), SUCCESS], Growth),
+        ("load-splits", "tikv_load_base_split_event", &[("type", "ready_to_split")], Growth),
+        ("merges", ADMIN, &[("type", "commit_merge"), SUCCESS], Growth),
         (
             "hibernations",
             "tikv_raftstore_hibernated_peer_state",
-            &[r#"state="hibernated""#],
+            &[("state", "hibernated")],
             Growth,
         ),
         ("blob-files", "tikv_engine_titandb_num_live_blob_file", &[], Growth),
         ("key-rotations", "tikv_encryption_data_key_storage_total", &[], Steps),
-        ("lock-overflows", "tikv_in_memory_pessimistic_locking", &[r#"result="full""#], Growth),
+        ("lock-overflows", "tikv_in_memory_pessimistic_locking", &[("result", "full")], Growth),
         ("gc-rounds", "tikv_gcworker_autogc_safe_point", &[], Steps),
         // The compaction filter and the GC worker both report here.
         (ServerActivity::GC_VERSIONS, "tikv_storage_mvcc_gc_delete_versions_sum", &[], Growth),
@@ -62,7 +66,7 @@ const EVENTS: [(&str, &str, &[&str], Counted); 17] = {
         (
             ServerActivity::CONSISTENCY_CHECKS,
             "tikv_raftstore_hash_total",
-            &[r#"type="verify""#, r#"result="matched""#],
+            &[("type", "verify"), ("result", "matched")],
             Growth,
         ),
     ]
@@ -85,7 +89,8 @@ struct Counts {
 
 #[derive(Debug, Default)]
 struct Page {
-    started: String,
+    /// The bits of the time at which the process started.
+    started: Option<u64>,
     values: BTreeMap<&'static str, f64>,
 }
 
@@ -164,15 +169,15 @@ impl Counts {
 impl Page {
     fn parse(text: &str) -> Self {
         let mut page = Self::default();
-        for line in text.lines() {
-            let Some((metric, rest)) = line.split_once(['{', ' ']) else { continue };
-            if metric == STARTED {
-                rest.clone_into(&mut page.started);
+        let mut wanted = EVENTS.map(|(_, metric, ..)| metric).to_vec();
+        wanted.push(STARTED);
+        for sample in metric_samples(text, &wanted) {
+            if sample.name == STARTED {
+                page.started = Some(sample.value.to_bits());
             }
-            for (event, _, labels, _) in EVENTS.iter().filter(|it| it.1 == metric) {
-                let value = rest.rsplit(' ').next().and_then(|it| it.parse::<f64>().ok());
-                if let Some(value) = value.filter(|_| labels.iter().all(|it| rest.contains(it))) {
-                    *page.values.entry(event).or_default() += value;
+            for (event, metric, labels, _) in EVENTS {
+                if sample.is_of(metric, labels) {
+                    *page.values.entry(event).or_default() += sample.value;
                 }
             }
         }

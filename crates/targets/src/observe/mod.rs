@@ -11,6 +11,7 @@ mod backoff;
 mod changes;
 pub(crate) mod exits;
 pub mod health;
+mod metrics_page;
 pub mod observed_cluster;
 #[cfg(test)]
 mod over_tls;
@@ -27,5 +28,6 @@ mod traffic_tests;
 pub use activity::ActivityCounter;
 pub use changes::changes;
 pub use histories::cluster_sample::{ProcessSeen, ProcessWord, Sample, StoreSeen};
+pub use metrics_page::{MetricSample, metric_samples};
 pub use range::range;
 pub use sampler::{Processes, Sampler};

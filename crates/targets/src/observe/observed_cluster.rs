@@ -8,8 +8,11 @@
 
 use crate::UnderTestError;
 use histories::Key;
-use nemesis::awake;
-use std::time::Duration;
+use nemesis::{awake, polling::poll_until};
+use std::{
+    ops::ControlFlow::{Break, Continue},
+    time::Duration,
+};
 use tokio::time::{Instant, sleep};
 
 /// The number of regions of a new embedded cluster, as with PD 7.1 to 8.5.
@@ -79,16 +82,16 @@ pub trait ObservedCluster: Sync {
     ) -> impl Future<Output = Result<Option<String>, UnderTestError>> + Send {
         let until = awake::Instant::now() + until.saturating_duration_since(Instant::now());
         async move {
-            loop {
-                let Some(missing) = self.missing().await else { return Ok(None) };
-                if let Some(ended) = self.lost() {
-                    return Err(UnderTestError::Process(ended));
+            let look = || async {
+                let Some(missing) = self.missing().await else { return Break(Ok(None)) };
+                match self.lost() {
+                    Some(ended) => Break(Err(UnderTestError::Process(ended))),
+                    None => Continue(Ok(Some(missing))),
                 }
-                if awake::Instant::now() >= until {
-                    return Ok(Some(missing));
-                }
-                sleep(Self::LOOK_EVERY).await;
-            }
+            };
+            let within = until - awake::Instant::now();
+            let (Break(last) | Continue(last)) = poll_until(within, Self::LOOK_EVERY, look).await;
+            last
         }
     }
 

@@ -1,9 +1,9 @@
 //! Reads one metric family from a Prometheus page: the durations of TiKV's gRPC messages.
 //!
-//! In: the text of a store's `/metrics`. Out: a cumulative [`Histogram`] for each `type`. A real
-//! TiKV's page has some ten thousand lines, of which a hundred matter here; the others are skipped
-//! by their first characters. Further labels (`priority`, `resource_group`) are added up.
+//! In: the text of a store's `/metrics`. Out: a cumulative [`Histogram`] for each `type`. Further
+//! labels (`priority`, `resource_group`) are added up.
 
+use super::metrics_page::metric_samples;
 use std::collections::BTreeMap;
 
 /// TiKV's name of the family.
@@ -78,37 +78,20 @@ impl Histogram {
 /// The histograms by `type`. Unreadable lines are skipped.
 pub fn grpc_durations(page: &str) -> BTreeMap<String, Histogram> {
     let mut found: BTreeMap<String, Histogram> = BTreeMap::new();
-    for line in page.lines() {
-        let Some(rest) = line.strip_prefix(FAMILY) else { continue };
-        let Some((what, rest)) = rest.split_once('{') else { continue };
-        let Some((labels, value)) = rest.rsplit_once('}') else { continue };
-        let value = value.split_ascii_whitespace().next().and_then(|value| value.parse().ok());
-        let (Some(value), Some(kind)) = (value, label(labels, "type")) else { continue };
+    for sample in metric_samples(page, &[FAMILY]) {
+        let Some(kind) = sample.labels.get("type") else { continue };
         let histogram = found.entry(kind.to_owned()).or_default();
-        match what {
-            "count" => histogram.count += value,
-            "sum" => histogram.sum_s += value,
-            "bucket" => {
-                let bound = label(labels, "le").and_then(|le| match le {
-                    "+Inf" => Some(f64::INFINITY),
-                    le => le.parse().ok(),
-                });
-                if let Some(bound_s) = bound {
-                    histogram.add(bound_s, value);
-                }
+        match sample.name.strip_prefix(FAMILY) {
+            Some("count") => histogram.count += sample.value,
+            Some("sum") => histogram.sum_s += sample.value,
+            // Rust reads the last bound, `+Inf`, as infinity.
+            Some("bucket") if let Some(Ok(bound_s)) = sample.labels.get("le").map(str::parse) => {
+                histogram.add(bound_s, sample.value);
             }
             _ => {}
         }
     }
     found
-}
-
-/// A label's value. The labels of this family hold no quotes or commas.
-fn label<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
-    labels.split(',').find_map(|label| {
-        let (key, value) = label.split_once('=')?;
-        (key.trim() == name).then(|| value.trim().trim_matches('"'))
-    })
 }
 
 #[cfg(test)]

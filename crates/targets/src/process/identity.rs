@@ -3,21 +3,21 @@
 //! In: a PID. Out: the process's identity ([`ProcessIdentity`]) and state ([`ProcessState`]), read
 //! from `/proc`; signals, sent only to the intended process. Knows nothing of stores.
 
-use nemesis::ProcessState;
+use nemesis::{ProcessState, polling::poll_until_blocking};
 use nix::{
     errno::Errno,
     sys::signal::{Signal, kill},
     unistd::Pid,
 };
+use procfs::process::{Process, all_processes};
 use serde::{Deserialize, Serialize};
-use std::{
-    fmt, fs,
-    time::{Duration, Instant},
-};
+use std::{fmt, time::Duration};
 use thiserror::Error;
 
 /// The interval between two looks at a process that is to change its state.
 const POLL: Duration = Duration::from_millis(1);
+/// The words of a command line that name a process.
+const COMMAND_WORDS_MAX: usize = 4;
 
 /// The unique identity of a process: PIDs are reused, the pair of PID and start time within one
 /// boot is not.
@@ -39,34 +39,15 @@ pub struct ProcessIdentity {
 #[error("{0}")]
 pub struct SignalError(pub String);
 
-/// The fields of a `/proc/…/stat` that matter here.
-struct Stat {
-    state: char,
-    start_ticks: u64,
-}
-
-impl Stat {
-    fn read(path: &str) -> Option<Self> {
-        let text = fs::read_to_string(path).ok()?;
-        // The second field is the command in parentheses, and may itself hold spaces and
-        // parentheses.
-        let (_, rest) = text.rsplit_once(')')?;
-        let mut fields = rest.split_ascii_whitespace();
-        let state = fields.next()?.chars().next()?;
-        let start_ticks = fields.nth(18)?.parse().ok()?;
-        Some(Self { state, start_ticks })
-    }
-}
-
 impl ProcessIdentity {
     /// Identifies the process that has this PID now; `None` if there is none.
     pub fn of(pid: u32) -> Option<Self> {
-        let stat = Stat::read(&format!("/proc/{pid}/stat"))?;
-        let command = fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
-        let words = command.split(|&byte| byte == 0).filter(|word| !word.is_empty());
-        let command = words.map(String::from_utf8_lossy).take(4).collect::<Vec<_>>().join(" ");
-        let executable = executable(pid);
-        Some(Self { pid, start_ticks: stat.start_ticks, command, executable })
+        let process = open(pid)?;
+        let stat = process.stat().ok()?;
+        // Arguments that are not UTF-8 cannot be read.
+        let words = process.cmdline().unwrap_or_else(|_| vec![stat.comm]);
+        let command = words[..words.len().min(COMMAND_WORDS_MAX)].join(" ");
+        Some(Self { pid, start_ticks: stat.starttime, command, executable: executable(&process) })
     }
 
     /// Identifies this process.
@@ -76,17 +57,17 @@ impl ProcessIdentity {
 
     /// Reads the state of the process.
     pub fn state(&self) -> ProcessState {
-        let own = Stat::read(&format!("/proc/{}/stat", self.pid));
-        if own.is_none_or(|own| own.start_ticks != self.start_ticks || dead(own.state)) {
+        let Some(process) = open(self.pid) else { return ProcessState::Gone };
+        let is_alive = process
+            .stat()
+            .is_ok_and(|stat| stat.starttime == self.start_ticks && !is_dead(stat.state));
+        if !is_alive {
             return ProcessState::Gone;
         }
-        let Ok(threads) = fs::read_dir(format!("/proc/{}/task", self.pid)) else {
-            return ProcessState::Gone;
-        };
-        let threads = threads.flatten().map(|thread| thread.path().join("stat"));
+        let Ok(threads) = process.tasks() else { return ProcessState::Gone };
         // A thread that is gone by now does not run.
-        let mut threads = threads.filter_map(|path| Stat::read(&path.to_string_lossy()));
-        let is_paused = threads.all(|it| matches!(it.state, 'T' | 't') || dead(it.state));
+        let mut threads = threads.flatten().filter_map(|thread| thread.stat().ok());
+        let is_paused = threads.all(|stat| matches!(stat.state, 'T' | 't') || is_dead(stat.state));
         if is_paused { ProcessState::Paused } else { ProcessState::Running }
     }
 
@@ -94,7 +75,7 @@ impl ProcessIdentity {
     /// is none.
     pub fn doubt(&self) -> Option<String> {
         let meant = self.executable.as_ref()?;
-        match executable(self.pid) {
+        match open(self.pid).as_ref().and_then(executable) {
             Some(now) if now == *meant => None,
             Some(now) => Some(format!("it runs {now}, not {meant}")),
             None => Some(format!("its executable cannot be confirmed as {meant}")),
@@ -105,26 +86,18 @@ impl ProcessIdentity {
     /// group has its number. Empty if the PID was reused.
     pub fn group(&self) -> Vec<Self> {
         let leader = Self::of(self.pid);
-        if leader.is_some_and(|it| it.start_ticks != self.start_ticks) {
+        if leader.is_some_and(|leader| leader.start_ticks != self.start_ticks) {
             return Vec::new();
         }
-        let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
-        let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
-        let is_in_group = |pid: &u32| {
-            let text = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
-            // After the command come state, parent and group.
-            let group =
-                text.rsplit_once(')').and_then(|(_, it)| it.split_ascii_whitespace().nth(2));
-            group.is_some_and(|group| group == self.pid.to_string())
-        };
-        pids.filter(is_in_group).filter_map(Self::of).collect()
+        let processes = all_processes().into_iter().flatten().flatten();
+        let stats = processes.filter_map(|process| process.stat().ok());
+        let members = stats.filter(|stat| stat.pgrp == self.pid.cast_signed());
+        members.filter_map(|stat| Self::of(stat.pid.cast_unsigned())).collect()
     }
 
     /// The user id of the process's owner; `None` = the process is gone.
     pub(crate) fn owner(&self) -> Option<u32> {
-        let status = fs::read_to_string(format!("/proc/{}/status", self.pid)).ok()?;
-        let line = status.lines().find_map(|line| line.strip_prefix("Uid:"))?;
-        line.split_ascii_whitespace().nth(1)?.parse().ok()
+        Some(open(self.pid)?.status().ok()?.euid)
     }
 
     /// Sends a signal if the PID still belongs to this process. Returns true if it did.
@@ -146,18 +119,20 @@ impl ProcessIdentity {
         wanted: impl Fn(ProcessState) -> bool,
         patience: Duration,
     ) -> ProcessState {
-        let deadline = Instant::now() + patience;
-        loop {
+        let look = || {
             let state = self.state();
-            if wanted(state) || Instant::now() >= deadline {
-                return state;
-            }
-            std::thread::sleep(POLL);
-        }
+            if wanted(state) { Ok(state) } else { Err(state) }
+        };
+        let (Ok(state) | Err(state)) = poll_until_blocking(patience, POLL, look);
+        state
     }
 }
 
-fn dead(state: char) -> bool {
+fn open(pid: u32) -> Option<Process> {
+    Process::new(pid.cast_signed()).ok()
+}
+
+fn is_dead(state: char) -> bool {
     matches!(state, 'Z' | 'X' | 'x')
 }
 
@@ -168,8 +143,8 @@ impl fmt::Display for ProcessIdentity {
 }
 
 /// The program that a process runs, even if its file was replaced since.
-fn executable(pid: u32) -> Option<String> {
-    let path = fs::read_link(format!("/proc/{pid}/exe")).ok()?.to_string_lossy().into_owned();
+fn executable(process: &Process) -> Option<String> {
+    let path = process.exe().ok()?.to_string_lossy().into_owned();
     Some(path.strip_suffix(" (deleted)").map_or(path.clone(), str::to_owned))
 }
 

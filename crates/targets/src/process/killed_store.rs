@@ -3,8 +3,8 @@
 //! The tester and `heal` both use it. Neither starts a store that is up, or that a command of a
 //! dead tester is still starting.
 
-use super::user_commands::{self, SERVES_WITHIN, within};
-use nemesis::StoreId;
+use super::user_commands::{self, POLL, SERVES_WITHIN};
+use nemesis::{StoreId, polling::poll_until_blocking};
 use serde::{Deserialize, Serialize};
 use std::{
     io::ErrorKind,
@@ -49,8 +49,10 @@ impl KilledStore {
     /// `directory`, or else in the current one. Returns true if it was run.
     pub fn start(&self, directory: Option<&Path>) -> Result<bool, String> {
         let is_up = match self.pending {
-            Some(PendingCommand::Kill) => !within(GONE_WITHIN, || !self.is_up()),
-            Some(PendingCommand::Start) => within(SERVES_WITHIN, || self.is_up()),
+            Some(PendingCommand::Kill) => !poll_until_blocking(GONE_WITHIN, POLL, || !self.is_up()),
+            Some(PendingCommand::Start) => {
+                poll_until_blocking(SERVES_WITHIN, POLL, || self.is_up())
+            }
             None => self.is_up(),
         };
         if is_up {

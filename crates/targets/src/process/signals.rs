@@ -4,14 +4,14 @@
 //! handler for such a signal, so its subprocesses inherit the choice.
 
 use nix::sys::signal::Signal;
+use procfs::process::Process;
 
 /// Returns true if a process ignores a signal.
 pub fn is_ignored(pid: u32, signal: Signal) -> bool {
     // `/proc` may number the processes of another PID namespace.
-    let process = if pid == std::process::id() { "self".into() } else { pid.to_string() };
-    let status = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap_or_default();
-    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let mask = mask.and_then(|it| u128::from_str_radix(it.trim(), 16).ok()).unwrap_or_default();
+    let process =
+        if pid == std::process::id() { Process::myself() } else { Process::new(pid.cast_signed()) };
+    let mask = process.and_then(|process| process.status()).map_or(0, |status| status.sigign);
     mask & (1 << (signal as u32 - 1)) != 0
 }
 

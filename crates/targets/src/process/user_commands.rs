@@ -5,7 +5,7 @@
 //! and an address that is none is refused, since PD's answer must not choose options or commands.
 //! Commands come from flags alone ([`plan::config::AttachConfig`]).
 
-use nemesis::StoreId;
+use nemesis::{StoreId, polling::poll_until_blocking};
 use nix::{
     sys::signal::{Signal, killpg},
     unistd::Pid,
@@ -17,7 +17,7 @@ use std::{
     os::unix::process::CommandExt,
     path::Path,
     process::{Command, Stdio},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 /// The time in which a started server must listen.
@@ -28,7 +28,7 @@ const COMMAND_WITHIN: Duration = Duration::from_mins(1);
 /// The time for one connection.
 const CONNECT_WITHIN: Duration = Duration::from_secs(2);
 /// The interval of looks at a command, or at an address.
-const POLL: Duration = Duration::from_millis(50);
+pub const POLL: Duration = Duration::from_millis(50);
 /// The number of bytes of a command's complaint that are read.
 const COMPLAINT_BYTES_MAX: u64 = 16 << 10;
 
@@ -76,19 +76,13 @@ pub fn carry_out(words: &[String], directory: Option<&Path>) -> Result<(), Strin
         }
         let _ = send.send(text);
     });
-    let until = Instant::now() + COMMAND_WITHIN;
-    let status = loop {
-        match child.try_wait() {
-            Ok(Some(status)) => break status,
-            Ok(None) if Instant::now() < until => std::thread::sleep(POLL),
-            Ok(None) => {
-                let _ = killpg(Pid::from_raw(child.id().cast_signed()), Signal::SIGKILL);
-                let _ = child.wait();
-                return Err(format!("`{shown}` took longer than {} s", COMMAND_WITHIN.as_secs()));
-            }
-            Err(error) => return Err(format!("`{shown}`: {error}")),
-        }
+    let Some(status) = poll_until_blocking(COMMAND_WITHIN, POLL, || child.try_wait().transpose())
+    else {
+        let _ = killpg(Pid::from_raw(child.id().cast_signed()), Signal::SIGKILL);
+        let _ = child.wait();
+        return Err(format!("`{shown}` took longer than {} s", COMMAND_WITHIN.as_secs()));
     };
+    let status = status.map_err(|error| format!("`{shown}`: {error}"))?;
     if status.success() {
         return Ok(());
     }
@@ -108,21 +102,7 @@ pub fn serves(address: &str) -> bool {
 /// Waits until something accepts connections at an address, or nothing does any more. Returns false
 /// if that does not come in time.
 pub fn await_serving(address: &str, wanted: bool, patience: Duration) -> bool {
-    within(patience, || serves(address) == wanted)
-}
-
-/// Waits for a condition. Returns false if it does not hold in time.
-pub fn within(patience: Duration, holds: impl Fn() -> bool) -> bool {
-    let until = Instant::now() + patience;
-    loop {
-        if holds() {
-            return true;
-        }
-        if Instant::now() >= until {
-            return false;
-        }
-        std::thread::sleep(POLL);
-    }
+    poll_until_blocking(patience, POLL, || serves(address) == wanted)
 }
 
 #[cfg(test)]

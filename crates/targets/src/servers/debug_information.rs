@@ -6,6 +6,8 @@
 use crate::{faults::stopped_threads::threads_of, process::ProcessIdentity};
 use std::time::Duration;
 
+use nemesis::polling::poll_until;
+
 pub(crate) const LOADED_WITHIN: Duration = Duration::from_mins(1);
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(100);
 const LOADER: &str = "backtrace-load";
@@ -17,12 +19,8 @@ pub(crate) fn is_loading(store: &ProcessIdentity) -> bool {
 /// Waits for new stores, so that a run does not begin on a saturated machine. A single store takes
 /// only one core.
 pub(crate) async fn await_loaded(stores: &[ProcessIdentity]) {
-    let loaded = async {
-        while stores.len() > 1 && stores.iter().any(is_loading) {
-            tokio::time::sleep(LOOK_EVERY).await;
-        }
-    };
-    let _ = tokio::time::timeout(LOADED_WITHIN, loaded).await;
+    let are_loaded = || async { stores.len() <= 1 || !stores.iter().any(is_loading) };
+    poll_until(LOADED_WITHIN, LOOK_EVERY, are_loaded).await;
 }
 
 #[cfg(test)]

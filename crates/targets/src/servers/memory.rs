@@ -8,8 +8,9 @@ use crate::{
     process::ProcessIdentity,
     servers::debug_information::{LOADED_WITHIN, LOOK_EVERY, is_loading},
 };
+use nemesis::polling::poll_until_blocking;
 use procfs::{Current, Meminfo, process::Process};
-use std::{fs, path::Path, time::Instant};
+use std::{fs, path::Path};
 
 /// What a store is allowed to fill: its block cache, and one memtable each of the default, write and
 /// lock column families.
@@ -48,10 +49,7 @@ fn shortage(store_mib: u64, stores: u64, available_mib: u64) -> Option<String> {
 
 /// Returns a store's private memory. The pages of its binary are shared with the other stores.
 fn settled_mib(store: &ProcessIdentity) -> Option<u64> {
-    let deadline = Instant::now() + LOADED_WITHIN;
-    while is_loading(store) && Instant::now() < deadline {
-        std::thread::sleep(LOOK_EVERY);
-    }
+    poll_until_blocking(LOADED_WITHIN, LOOK_EVERY, || !is_loading(store));
     Some(Process::new(store.pid.cast_signed()).ok()?.status().ok()?.rssanon? >> 10)
 }
 

@@ -1,7 +1,7 @@
 //! What a run owes a cluster that somebody else started: keys of its own, limits on its faults,
 //! undoing its own changes, and a report of all others.
 
-use super::{PD_PATIENCE, UnderTest, faults::failed};
+use super::{PD_PATIENCE, UnderTest, failed};
 use crate::{
     UnderTestError,
     kinds::running::RunningCluster,

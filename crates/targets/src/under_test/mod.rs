@@ -5,6 +5,7 @@
 //! nothing of workloads or verdicts. The kind of the cluster matters only for starting and ending
 //! its processes (`deployment`).
 
+mod active_faults;
 mod attachment;
 pub(crate) mod client_programs;
 mod diverged;
@@ -47,15 +48,15 @@ use crate::{
     shared,
     undo::state::OwnRecord,
 };
+use active_faults::{Disturbances, Failpoints, Operations, Stalls};
 use client::{
     Abandoning, Security, StartProgram,
     direct::{BatchCounts, Dial},
     pd_http::{PdHttp, PdHttpError, ServerBuild},
 };
-use faults::disturbances::Disturbances;
 use futures::{FutureExt, future::BoxFuture};
 use histories::Key;
-use nemesis::{Capabilities, Capability, NetworkPlace, ProcessState, StoreId};
+use nemesis::{Capabilities, Capability, NetworkPlace, ProcessState, StoreId, TargetError};
 use own_processes::OwnProcesses;
 use parking_lot::Mutex;
 use plan::config::{ClusterShape, Config, Lie, TargetConfig};
@@ -92,8 +93,8 @@ pub struct UnderTest {
     /// The servers that aimed faults can name.
     servers: Mutex<Vec<nemesis::Server>>,
     disturbances: Disturbances,
-    failpoints: faults::failpoints::Failpoints,
-    operations: faults::operations::Operations,
+    failpoints: Failpoints,
+    operations: Operations,
     /// The network between the processes, where it can be disturbed, and that of the one client
     /// that can be cut off.
     network: Arc<Network>,
@@ -103,7 +104,7 @@ pub struct UnderTest {
     small_disks: SmallDisks,
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
-    stalls: faults::stalls::Stalls,
+    stalls: Stalls,
     churner: Churner,
     abandoning: Arc<Abandoning>,
     keeps_operators: AtomicBool,
@@ -363,15 +364,15 @@ impl UnderTest {
             own,
             servers: Mutex::default(),
             disturbances: Disturbances::default(),
-            failpoints: faults::failpoints::Failpoints::default(),
-            operations: faults::operations::Operations::default(),
+            failpoints: Failpoints::default(),
+            operations: Operations::default(),
             network,
             clocks,
             disks: Disks::of(disks),
             small_disks: SmallDisks::of(small_disks),
             groups: Arc::new(Groups::of(groups)),
             processor: Arc::default(),
-            stalls: faults::stalls::Stalls::default(),
+            stalls: Stalls::default(),
             abandoning: Arc::default(),
             keeps_operators: AtomicBool::new(false),
             batch_counts: Arc::default(),
@@ -550,4 +551,8 @@ async fn split_region(pd: &PdHttp, region: u64, keys: &[Key]) {
     if let Err(error) = pd.split_region(region, keys).await {
         tracing::debug!(region, %error, "not split yet");
     }
+}
+
+fn failed(error: impl std::fmt::Display) -> TargetError {
+    TargetError::Failed(error.to_string())
 }

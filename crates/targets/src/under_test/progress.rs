@@ -1,6 +1,6 @@
 //! What the liveness checks ask of the servers: their timers, and PD's list of what is unfinished.
 
-use super::{UnderTest, faults::failed};
+use super::{UnderTest, failed};
 use crate::observe::{schedulers, status_pages};
 use liveness::{Eviction, Timing};
 use nemesis::{StoreId, TargetError};

@@ -25,6 +25,7 @@ use histories::{Answer, Operation};
 use nemesis::{
     Cluster, NetworkPlace, ProcessState, Region, StoreId,
     gate::{self, Harm},
+    polling::poll_until,
 };
 use plan::{
     Plan,
@@ -339,7 +340,7 @@ async fn replicas(config: &Config, target: &UnderTest, stores: usize) -> Tried {
         let there = || async {
             led(target).await.is_ok_and(|(now, _)| now.voters.len() == wanted as usize)
         };
-        if until(there).await.is_none() {
+        if !poll_until(PD_TIMEOUT, POLL, there).await {
             // The number of replicas is put back even if a step failed.
             target.set_max_replicas(from).await?;
             return Ok(Bad(format!("the region did not reach {wanted} voters")));
@@ -406,7 +407,7 @@ async fn pages(target: &UnderTest, table: &mut Table) {
             let http = http.as_ref().map_err(ToString::to_string)?;
             let url = format!("{scheme}://{}/{page}", store.status_address);
             // A store that was just restarted opens its status port last.
-            until(|| async { http.get(&url).send().await.is_ok() }).await;
+            poll_until(PD_TIMEOUT, POLL, || async { http.get(&url).send().await.is_ok() }).await;
             let answer = http.get(&url).send().await.map_err(|error| format!("{url}: {error}"))?;
             if answer.status().is_success() {
                 Ok(Good(url))
@@ -416,18 +417,6 @@ async fn pages(target: &UnderTest, table: &mut Table) {
         };
         table.add(format!("a store's /{page}"), tried.await);
     }
-}
-
-/// Repeats the question until the answer is true; `None` = too much time has passed.
-async fn until<A: Future<Output = bool>>(ask: impl Fn() -> A) -> Option<()> {
-    let deadline = Instant::now() + PD_TIMEOUT;
-    while !ask().await {
-        if Instant::now() >= deadline {
-            return None;
-        }
-        tokio::time::sleep(POLL).await;
-    }
-    Some(())
 }
 
 #[cfg(test)]

@@ -13,12 +13,12 @@ use futures::future::try_join_all;
 use histories::{
     Answer, Isolation, Key, Mode, Operation, Scan, Step, Transaction, Value, jsonl::Text,
 };
-use nemesis::awake::Instant;
+use nemesis::polling::poll_until;
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 use workload::Workload;
 
 /// The most keys of each kind on each side of the round's own.
@@ -66,7 +66,7 @@ impl EarlierData {
 
 impl Window {
     async fn read(clients: &Clients, is_raw: bool, scan: Scan) -> Result<Self, Failure> {
-        let pairs = retried(|| scanned(clients, is_raw, &scan)).await?;
+        let pairs = poll_until(RETRY_FOR, RETRY_EVERY, || scanned(clients, is_raw, &scan)).await?;
         let mut expiring = BTreeSet::new();
         for keys in pairs.keys().collect::<Vec<_>>().chunks(REQUESTS_AT_ONCE) {
             let ttls = try_join_all(keys.iter().map(|it| has_ttl(clients, is_raw, it))).await?;
@@ -77,7 +77,8 @@ impl Window {
     }
 
     async fn changes(&self, clients: &Clients) -> Result<Vec<Change>, Failure> {
-        let now = retried(|| scanned(clients, self.is_raw, &self.scan)).await?;
+        let now = poll_until(RETRY_FOR, RETRY_EVERY, || scanned(clients, self.is_raw, &self.scan))
+            .await?;
         let mut changes = Vec::new();
         for key in differing(&self.scan, &self.pairs, &now) {
             let [before, after] = [&self.pairs, &now].map(|it| it.get(key).map(|it| shown(it)));
@@ -128,22 +129,10 @@ async fn scanned(clients: &Clients, is_raw: bool, scan: &Scan) -> Result<Pairs, 
 
 /// A key that has vanished since its scan counts as having one.
 async fn has_ttl(clients: &Clients, is_raw: bool, key: &[u8]) -> Result<bool, Failure> {
-    let is_permanent =
-        || async { Ok(timeout(OPERATION_WITHIN, clients.direct.is_permanent(key)).await??) };
-    Ok(is_raw && clients.has_ttl && !retried(is_permanent).await?)
-}
-
-async fn retried<T, F>(request: impl Fn() -> F) -> Result<T, Failure>
-where
-    F: Future<Output = Result<T, Failure>>,
-{
-    let began = Instant::now();
-    loop {
-        match request().await {
-            Err(_) if began.elapsed() < RETRY_FOR => sleep(RETRY_EVERY).await,
-            result => return result,
-        }
-    }
+    let is_permanent = || async {
+        Ok::<_, Failure>(timeout(OPERATION_WITHIN, clients.direct.is_permanent(key)).await??)
+    };
+    Ok(is_raw && clients.has_ttl && !poll_until(RETRY_FOR, RETRY_EVERY, is_permanent).await?)
 }
 
 fn shown(value: &[u8]) -> String {

@@ -7,7 +7,7 @@ use client::{
 };
 use episodes::Trouble;
 use histories::Key;
-use nemesis::awake::Instant;
+use nemesis::{awake::Instant, polling::poll_until};
 use parking_lot::Mutex;
 use proto::{
     keys::KeyMode,
@@ -116,7 +116,7 @@ impl Cluster {
             .await?;
         }
         let own = &mut self.subscriptions;
-        let (wanted, began) = (own.initialized() + ranges.len(), Instant::now());
+        let wanted = own.initialized() + ranges.len();
         own.ranges.extend(ranges.iter().cloned());
         let (feed, progress) = (Arc::clone(&own.feed), Arc::new(FeedProgress::new(ranges, 0)));
         own.progress.push(Arc::clone(&progress));
@@ -126,9 +126,7 @@ impl Cluster {
             (true, false) => SNAPSHOT_WITHIN,
             (false, _) => INITIALIZED_WITHIN,
         };
-        while own.initialized() < wanted && began.elapsed() < within {
-            sleep(POLL).await;
-        }
+        poll_until(within, POLL, || std::future::ready(own.initialized() >= wanted)).await;
         Ok(())
     }
 

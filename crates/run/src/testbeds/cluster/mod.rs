@@ -16,7 +16,7 @@ use bytes::Bytes;
 use client::PdHttp;
 use episodes::{ClusterEvent, Trouble};
 use histories::Key;
-use nemesis::{Cluster as _, awake::Instant};
+use nemesis::{Cluster as _, awake::Instant, polling::poll_until};
 use plan::Plan;
 use proto::{
     keys::{KeyMode, physical_ms},
@@ -31,7 +31,8 @@ use std::{
     time::Duration,
 };
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
-use tokio::{runtime::Handle, time::sleep};
+use tokio::runtime::Handle;
+use transactions::Support;
 
 /// PD's clock starts this far ahead, so that the wall clock does not move it.
 const CLOCK_LEAD: Duration = Duration::from_hours(1);
@@ -100,7 +101,7 @@ impl Cluster {
                 subscriptions: feed::Subscriptions::new(
                     target.pd_endpoints().to_vec(),
                     plan.config.cluster.api_version.into(),
-                    crate::testbeds::support(target),
+                    support(target),
                 ),
             };
             cluster.timestamp(None).await?;
@@ -230,14 +231,8 @@ impl Cluster {
     }
 
     pub(crate) async fn diagnose(&self, error: String) -> Trouble {
-        let deadline = Instant::now() + EXIT_WITHIN;
-        while Instant::now() < deadline {
-            if let Some(exit) = self.new_exit() {
-                return exit;
-            }
-            sleep(Duration::from_millis(50)).await;
-        }
-        Trouble::Other(error)
+        let exit = poll_until(EXIT_WITHIN, Duration::from_millis(50), || async { self.new_exit() });
+        exit.await.unwrap_or(Trouble::Other(error))
     }
 
     /// The last exit of a server that has not been restarted since.
@@ -246,4 +241,8 @@ impl Cluster {
         self.has_reported_crash.fetch_or(matches!(exit, Trouble::Crash(_)), Ordering::Relaxed);
         Some(exit)
     }
+}
+
+pub(super) fn support(target: &UnderTest) -> Support {
+    Support::of(target.builds().iter().map(|it| (it.component, &*it.version)))
 }

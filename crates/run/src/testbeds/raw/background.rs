@@ -6,12 +6,13 @@ use super::{
 };
 use ::client::direct::SafePoint;
 use episodes::raw::Response;
-use nemesis::awake::Instant;
+use nemesis::polling::poll_until_blocking;
 use plan::episodes::raw::{Cf, Flag, Setup, Step, Verb};
 use prost::Message;
 use proto::debugpb::{BottommostLevelCompaction, Db};
 use proto::read_paths::{Error, wire};
 use std::{thread::sleep, time::Duration};
+use targets::observe::metric_samples;
 
 /// TTLs of up to two seconds have certainly ended after this time.
 const WAIT: Duration = Duration::from_millis(2_500);
@@ -21,12 +22,12 @@ const POLL: Duration = Duration::from_millis(500);
 /// RocksDB's keys for data begin with this byte.
 const DATA: u8 = b'z';
 
-/// The name of a metric, and a label of its samples.
-type Metric = (&'static str, &'static str);
-const FLUSHES: Metric = ("tikv_engine_event_total", "\"flush\"");
-const COMPACTIONS: Metric = ("tikv_engine_event_total", "\"compaction\"");
-const COLLECTED: Metric = ("tikv_gc_compaction_filtered", "");
-const SAFE_POINT: Metric = ("tikv_gcworker_autogc_safe_point", "");
+/// The name of a metric, and the labels of its samples.
+type Metric = (&'static str, &'static [(&'static str, &'static str)]);
+const FLUSHES: Metric = ("tikv_engine_event_total", &[("type", "flush")]);
+const COMPACTIONS: Metric = ("tikv_engine_event_total", &[("type", "compaction")]);
+const COLLECTED: Metric = ("tikv_gc_compaction_filtered", &[]);
+const SAFE_POINT: Metric = ("tikv_gcworker_autogc_safe_point", &[]);
 
 impl RawCluster<'_> {
     /// Does the part of a step that only waits: stores ask for the GC safe point every ten seconds.
@@ -34,19 +35,18 @@ impl RawCluster<'_> {
         if step.verb != Verb::Gc {
             return Ok(());
         }
-        let (link, deadline) = (&self.link, Instant::now() + DONE_WITHIN);
+        let link = &self.link;
         let before = self.read(SAFE_POINT)?;
         let response = link.runtime.block_on(link.stores.set_safe_point(link.timestamp()?));
         if let SafePoint::Refused(why) = response.map_err(Error::unavailable)? {
             return Err(Error::Rejected(why));
         }
-        while self.read(SAFE_POINT)?.iter().zip(&before).any(|(now, before)| now <= before) {
-            if Instant::now() > deadline {
-                return Err(Error::unavailable("a store did not learn the GC safe point"));
-            }
-            sleep(POLL);
-        }
-        Ok(())
+        let look = || match self.read(SAFE_POINT) {
+            Ok(now) if now.iter().zip(&before).any(|(now, before)| now <= before) => None,
+            read => Some(read.map(drop)),
+        };
+        poll_until_blocking(DONE_WITHIN, POLL, look)
+            .ok_or_else(|| Error::unavailable("a store did not learn the GC safe point"))?
     }
 
     /// Executes a step on the keys between two bounds. `setup` is the stores' present one.
@@ -123,15 +123,15 @@ impl RawCluster<'_> {
     }
 
     /// Returns the sum of a metric's samples on each store.
-    fn read(&self, (name, label): Metric) -> Result<Vec<f64>, Error> {
+    fn read(&self, (name, labels): Metric) -> Result<Vec<f64>, Error> {
         let http =
             ::client::http_client(None).timeout(DONE_WITHIN).build().map_err(Error::unavailable)?;
         let sum = |address: &String| {
             let page =
                 async { http.get(format!("http://{address}/metrics")).send().await?.text().await };
             let page = self.link.runtime.block_on(page).map_err(Error::unavailable)?;
-            let samples = page.lines().filter(|it| it.starts_with(name) && it.contains(label));
-            Ok(samples.filter_map(|it| it.rsplit(' ').next()?.parse::<f64>().ok()).sum())
+            let samples = metric_samples(&page, &[name]).into_iter();
+            Ok(samples.filter(|sample| sample.is_of(name, labels)).map(|sample| sample.value).sum())
         };
         self.link.status_addresses.iter().map(sum).collect()
     }

@@ -19,16 +19,15 @@ mod operations;
 pub(crate) mod tests;
 mod wave;
 
-use crate::testbeds::{
-    History,
-    cluster::{Exits, HEALTHY_WITHIN, other},
-};
+use super::caller::{History, SearchObserver};
+use crate::testbeds::cluster::{Exits, HEALTHY_WITHIN, other};
 use episodes::{
-    Observer, Totals, Trouble,
+    Totals, Trouble,
     raw::{self, Bed, Goal, Library, Trace},
 };
 use library::LibraryClient;
 use link::Live;
+use nemesis::polling::poll_until_blocking;
 use parking_lot::Mutex;
 use plan::{
     Plan,
@@ -73,7 +72,7 @@ pub fn run(
     kind::RawSequences { sequences, shrink, .. }: kind::RawSequences,
     (target, runtime): (&Arc<UnderTest>, &Handle),
     history: &dyn History,
-    observer: &mut dyn Observer,
+    observer: &mut dyn SearchObserver,
 ) -> Result<Totals, String> {
     let link = Live::connect(target, runtime).map_err(|it| it.to_string())?;
     let library = library_of(&plan.config, &link).map_err(|it| it.to_string())?;
@@ -194,12 +193,6 @@ impl RawCluster<'_> {
     }
 
     fn await_exit(&self, time: Duration) -> Option<Trouble> {
-        let deadline = Instant::now() + time;
-        loop {
-            match self.exits.trouble(&self.link.target) {
-                None if Instant::now() < deadline => std::thread::sleep(EXIT_WITHIN / 100),
-                exit => return exit,
-            }
-        }
+        poll_until_blocking(time, EXIT_WITHIN / 100, || self.exits.trouble(&self.link.target))
     }
 }

@@ -10,7 +10,7 @@ use client::{
     TransactionalOptions, direct::TransactionFeatures,
 };
 use episodes::{
-    Finding, Observer, Trouble,
+    Observer, Trouble,
     raw::{self, Bed, Goal, Trace},
 };
 use histories::{Operation, Transaction};
@@ -159,8 +159,11 @@ impl Bed for FirstWave {
 
 struct Nobody;
 
+impl raw::RawObserver for Nobody {
+    fn found_raw(&mut self, _: &raw::RawFinding, _: bool) {}
+}
+
 impl Observer for Nobody {
-    fn found(&mut self, _: &Finding, _: bool) {}
     fn should_stop(&self) -> bool {
         false
     }

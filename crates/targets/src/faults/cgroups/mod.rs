@@ -18,12 +18,13 @@ pub mod hierarchy;
 
 use crate::{UnderTestError, faults::disks::EndedDisturbance};
 use hierarchy::{Control, Place};
-use nemesis::{Capability, Disturbance, NetworkPlace, StoreId};
+use nemesis::{Capability, Disturbance, NetworkPlace, StoreId, polling::poll_until_blocking};
 use parking_lot::Mutex;
 use plan::config::{Config, DiskMode, GroupsNeeded};
 use std::{
     collections::BTreeMap,
     fs, io,
+    ops::ControlFlow::{Break, Continue},
     path::{Path, PathBuf},
     sync::Arc,
     time::{Duration, Instant},
@@ -190,12 +191,8 @@ impl Group {
         let (file, word) =
             if *unified { ("cgroup.freeze", "1") } else { ("freezer.state", "FROZEN") };
         fs::write(parent.join(file), word).map_err(|error| format!("cannot freeze: {error}"))?;
-        let until = Instant::now() + WITHIN;
-        while !self.is_frozen() {
-            if Instant::now() >= until {
-                return Err("it is not frozen yet".into());
-            }
-            std::thread::sleep(LOOK_EVERY);
+        if !poll_until_blocking(WITHIN, LOOK_EVERY, || self.is_frozen()) {
+            return Err("it is not frozen yet".into());
         }
         Ok(())
     }
@@ -348,16 +345,13 @@ pub fn release(directory: &Path) {
 
 /// Removes the group in a directory. Its last process may need a moment to be gone.
 pub fn remove(directory: &Path) -> io::Result<()> {
-    let until = Instant::now() + WITHIN;
-    loop {
-        match fs::remove_dir(directory) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
-            Err(error) if error.kind() == io::ErrorKind::ResourceBusy && Instant::now() < until => {
-                std::thread::sleep(LOOK_EVERY);
-            }
-            done => return done,
-        }
-    }
+    let attempt = || match fs::remove_dir(directory) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Break(Ok(())),
+        Err(error) if error.kind() == io::ErrorKind::ResourceBusy => Continue(Err(error)),
+        done => Break(done),
+    };
+    let (Break(removed) | Continue(removed)) = poll_until_blocking(WITHIN, LOOK_EVERY, attempt);
+    removed
 }
 
 /// The groups of a cluster's stores.

@@ -1,12 +1,13 @@
 //! Adds up the operators that PD has finished, across its members and their restarts. Pure.
 
+use crate::observe::metric_samples;
 use client::pd_http::PdRegion;
 use nemesis::ChurnCounts;
 use std::collections::{BTreeMap, BTreeSet};
 
-const FINISHED: &str = r#"pd_schedule_operators_count{event="finish",type=""#;
+const OPERATORS: &str = "pd_schedule_operators_count";
 /// Tells one process of a member from the next.
-const STARTED: &str = "process_start_time_seconds ";
+const STARTED: &str = "process_start_time_seconds";
 
 #[derive(Debug, Default)]
 pub(super) struct Counter {
@@ -64,15 +65,18 @@ impl Counter {
 
 impl Page {
     fn parse(text: &str) -> Self {
-        let finished = text.lines().filter_map(|line| {
-            let (kind, count) = line.strip_prefix(FINISHED)?.split_once("\"} ")?;
-            // Releases differ in this suffix.
-            Some((
-                kind.trim_end_matches("-scheduler").to_owned(),
-                count.parse::<f64>().ok()? as u64,
-            ))
-        });
-        let started_s = text.lines().find_map(|it| it.strip_prefix(STARTED)?.parse().ok());
-        Self { started_s: started_s.unwrap_or_default(), finished: finished.collect() }
+        let mut page = Self { started_s: 0.0, finished: BTreeMap::new() };
+        for sample in metric_samples(text, &[OPERATORS, STARTED]) {
+            if sample.name == STARTED {
+                page.started_s = sample.value;
+            } else if sample.is_of(OPERATORS, &[("event", "finish")])
+                && let Some(kind) = sample.labels.get("type")
+            {
+                // Releases differ in this suffix.
+                let kind = kind.trim_end_matches("-scheduler");
+                page.finished.insert(kind.to_owned(), sample.value as u64);
+            }
+        }
+        page
     }
 }

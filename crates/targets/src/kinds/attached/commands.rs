@@ -11,7 +11,7 @@ use crate::{
     },
     remote::host_shell::in_parallel,
 };
-use nemesis::{ProcessState, StoreId};
+use nemesis::{ProcessState, StoreId, polling::poll_until_blocking};
 use std::path::Path;
 
 impl AttachedCluster {
@@ -86,9 +86,11 @@ impl Restarts for AttachedCluster {
         side_by_side(&commands, |(_, kill)| user_commands::carry_out(kill, None))?;
         side_by_side(&commands, |(it, _)| {
             let seconds = GONE_WITHIN.as_secs();
-            user_commands::within(GONE_WITHIN, || !self.runs(it)).then_some(()).ok_or_else(
-                || format!("store-{} is still running {seconds} s after --kill-command", it.store),
-            )?;
+            poll_until_blocking(GONE_WITHIN, user_commands::POLL, || !self.runs(it))
+                .then_some(())
+                .ok_or_else(|| {
+                    format!("store-{} is still running {seconds} s after --kill-command", it.store)
+                })?;
             self.note(it, None)
         })?;
         for store in stores {

@@ -17,12 +17,14 @@ use crate::{
         kubernetes::{Cluster, ContainerLog, Pod},
     },
 };
+use nemesis::polling::poll_until_blocking;
 use parking_lot::Mutex;
 use std::{
     net::ToSocketAddrs,
+    ops::ControlFlow::{Break, Continue},
     path::Path,
     sync::Arc,
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 /// The time in which the API shows what happened to a container.
@@ -62,14 +64,15 @@ impl Kubelet {
         at: &Inspected,
         is_it: impl Fn(&Pod) -> bool,
     ) -> Result<Option<Pod>, String> {
-        let deadline = Instant::now() + REPORTED_WITHIN;
-        loop {
-            let pod = retried(|| self.pod())?.filter(|it| it.uid() == at.fact("uid"));
-            if pod.as_ref().is_none_or(&is_it) || Instant::now() > deadline {
-                return Ok(pod);
-            }
-            std::thread::sleep(Duration::from_millis(300));
-        }
+        let look = || {
+            let pod =
+                retried(|| self.pod()).map(|pod| pod.filter(|pod| pod.uid() == at.fact("uid")));
+            let is_awaited = matches!(&pod, Ok(Some(pod)) if !is_it(pod));
+            if is_awaited { Continue(pod) } else { Break(pod) }
+        };
+        let (Break(pod) | Continue(pod)) =
+            poll_until_blocking(REPORTED_WITHIN, Duration::from_millis(300), look);
+        pod
     }
 
     fn delete(&self, grace_s: u32) -> Result<(), String> {

@@ -6,7 +6,7 @@ use crate::{
     faults::{disks, fuse::Lost},
     servers::debug_information::{LOADED_WITHIN, LOOK_EVERY, is_loading},
 };
-use nemesis::{DiskErrors, FailingOperation};
+use nemesis::{DiskErrors, FailingOperation, polling::poll_until_blocking};
 use std::time::{Duration, Instant};
 
 impl LocalCluster {
@@ -81,12 +81,10 @@ impl LocalCluster {
                 self.start_unreadable(ids, &fail)?;
             }
         }
-        let loaded_by = Instant::now() + LOADED_WITHIN;
-        while self.chosen(ids).any(|slot| slot.process.iter().any(|it| is_loading(it.identity())))
-            && Instant::now() < loaded_by
-        {
-            std::thread::sleep(LOOK_EVERY);
-        }
+        poll_until_blocking(LOADED_WITHIN, LOOK_EVERY, || {
+            let mut processes = self.chosen(ids).filter_map(|slot| slot.process.as_ref());
+            !processes.any(|process| is_loading(process.identity()))
+        });
         let until = Instant::now() + disks::FAILS_WITHIN;
         while !self.await_ended(ids, disks::SURVIVES_AFTER) && Instant::now() < until {
             // It survived one error, so it gets another.
@@ -127,14 +125,9 @@ impl LocalCluster {
 
     /// Waits for the end of stores. Returns true if all have ended in time.
     fn await_ended(&mut self, ids: &[u64], within: Duration) -> bool {
-        let until = Instant::now() + within;
-        loop {
+        poll_until_blocking(within, disks::LOOK_EVERY, || {
             self.notice_ended();
-            let have_ended = self.chosen(ids).all(|slot| slot.process.is_none());
-            if have_ended || Instant::now() >= until {
-                return have_ended;
-            }
-            std::thread::sleep(disks::LOOK_EVERY);
-        }
+            self.chosen(ids).all(|slot| slot.process.is_none())
+        })
     }
 }

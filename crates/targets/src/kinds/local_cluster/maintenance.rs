@@ -2,6 +2,7 @@
 
 use super::LocalCluster;
 use crate::UnderTestError;
+use nemesis::polling::poll_until_blocking;
 use nix::sys::signal::Signal;
 use std::{
     net::SocketAddr,
@@ -74,12 +75,8 @@ impl LocalCluster {
         let Some(mut process) = slot.process.take() else { return Ok(None) };
         let begun = Instant::now();
         process.ask_to_end();
-        let status = loop {
-            match process.ended() {
-                None if begun.elapsed() < EXITS_WITHIN => std::thread::sleep(POLL),
-                status => break status.or_else(|| process.kill()),
-            }
-        };
+        let status = poll_until_blocking(EXITS_WITHIN, POLL, || process.ended());
+        let status = status.or_else(|| process.kill());
         slot.incarnation.outlived_fault = false;
         match status {
             // A store that has only just started has no handler for the signal yet.

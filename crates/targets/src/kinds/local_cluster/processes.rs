@@ -13,7 +13,7 @@ use crate::{
     servers::core_share::CoreShare,
 };
 use cluster::process::Ready;
-use nemesis::awake;
+use nemesis::polling::poll_until_blocking;
 use nix::{
     sys::signal::{Signal, kill},
     unistd::Pid,
@@ -264,20 +264,21 @@ impl Spawner {
             None => Stdio::null(),
         });
         let mut child = self.fork(name, program, at, Some(&ours))?;
-        let until = awake::Instant::now() + self.foreign_ready_within;
-        loop {
+        let look = || {
             if let Some(ready) = serves()
                 && let Some(identity) = ProcessIdentity::of(child.id())
             {
-                programs::note_running(&identity);
-                return Ok(ServingProcess::new(child, identity, ready, at));
+                return Some(Ok(Some((ready, identity))));
             }
-            let ended = child.try_wait().map_err(refused)?.is_some();
-            if ended || awake::Instant::now() >= until {
-                return Err(explain(name, child, at.log, self.foreign_ready_within));
-            }
-            std::thread::sleep(FOREIGN_POLL_EVERY);
-        }
+            let exit = child.try_wait().transpose()?;
+            Some(exit.map(|_| None))
+        };
+        let serving = poll_until_blocking(self.foreign_ready_within, FOREIGN_POLL_EVERY, look);
+        let Some((ready, identity)) = serving.unwrap_or(Ok(None)).map_err(refused)? else {
+            return Err(explain(name, child, at.log, self.foreign_ready_within));
+        };
+        programs::note_running(&identity);
+        Ok(ServingProcess::new(child, identity, ready, at))
     }
 }
 
@@ -333,14 +334,7 @@ fn last_line(log: &Path) -> Option<String> {
 }
 
 fn wait_for_end(child: &mut Child, within: Duration) -> Option<ExitStatus> {
-    let until = Instant::now() + within;
-    loop {
-        match child.try_wait() {
-            Ok(Some(status)) => return Some(status),
-            Ok(None) if Instant::now() < until => std::thread::sleep(POLL_EVERY),
-            Ok(None) | Err(_) => return None,
-        }
-    }
+    poll_until_blocking(within, POLL_EVERY, || child.try_wait().transpose())?.ok()
 }
 
 impl ServingProcess {

@@ -16,16 +16,17 @@ pub mod simulated;
 pub mod waiting;
 
 use crate::remote::shell::{self, script};
-use nemesis::ProcessState;
+use nemesis::{ProcessState, polling::poll_until_blocking};
 pub use recorded::{RecordedHost, THIS_MACHINE};
 
 use parking_lot::Mutex;
 use plan::config::hide_arguments;
 use serde::{Deserialize, Serialize};
 use std::{
+    ops::ControlFlow::{Break, Continue},
     path::PathBuf,
     process::{Child, Command, Stdio},
-    time::{Duration, Instant},
+    time::Duration,
 };
 use tempfile::TempDir;
 
@@ -192,19 +193,19 @@ impl Shell {
         }
         self.connect();
         let sh: &[&str] = if self.login.sudo { &["sudo", "-n", "sh", "-s"] } else { &["sh", "-s"] };
-        let deadline = Instant::now() + AGENT_WITHIN;
         let is_awaited = |why: &String| {
             matches!(self.login.transport, Transport::Exec(_))
-                && AGENT_IS_ABSENT.iter().any(|it| why.contains(it))
-                && Instant::now() < deadline
+                && AGENT_IS_ABSENT.iter().any(|absent| why.contains(absent))
         };
-        loop {
+        let attempt = || {
             let output = shell::output(self.command("no", sh), script.as_bytes(), PATIENCE);
-            match output.map_err(|error| hide_arguments(self.ssh_command(), &error.to_string())) {
-                Err(why) if is_awaited(&why) => std::thread::sleep(Duration::from_secs(1)),
-                output => return output,
-            }
-        }
+            let output =
+                output.map_err(|error| hide_arguments(self.ssh_command(), &error.to_string()));
+            if output.as_ref().is_err_and(is_awaited) { Continue(output) } else { Break(output) }
+        };
+        let (Break(output) | Continue(output)) =
+            poll_until_blocking(AGENT_WITHIN, Duration::from_secs(1), attempt);
+        output
     }
 
     /// The words of `--ssh-command`, which ssh may repeat in an error.
@@ -259,10 +260,7 @@ impl Shell {
         let mut command = self.command("yes", &["cat"]);
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
         *master = command.spawn().ok();
-        let deadline = Instant::now() + CONNECT_WITHIN;
-        while !socket.exists() && runs(&mut master) && Instant::now() < deadline {
-            std::thread::sleep(POLL);
-        }
+        poll_until_blocking(CONNECT_WITHIN, POLL, || socket.exists() || !runs(&mut master));
     }
 }
 

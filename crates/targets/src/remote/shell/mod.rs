@@ -3,14 +3,14 @@
 //!
 //! Every call has a deadline, never prompts, and fails with the one line that says why.
 
-use nemesis::ProcessState;
+use nemesis::{ProcessState, polling::poll_until_blocking};
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use std::{
     fs::File,
     io::{self, Read, Seek, Write},
     os::unix::process::CommandExt,
     process::Command,
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 const LIBRARY: &str = concat!(
@@ -92,17 +92,11 @@ pub(crate) fn output(
     let mut child = command.spawn().map_err(|error| {
         io::Error::other(format!("cannot start {}: {error}", command.get_program().display()))
     })?;
-    let deadline = Instant::now() + patience;
-    let status = loop {
-        if let Some(status) = child.try_wait()? {
-            break status;
-        }
-        if Instant::now() >= deadline {
-            let _ = (child.kill(), child.wait());
-            return Err(io::Error::other(format!("no response within {} s", patience.as_secs())));
-        }
-        std::thread::sleep(POLL);
+    let Some(status) = poll_until_blocking(patience, POLL, || child.try_wait().transpose()) else {
+        let _ = (child.kill(), child.wait());
+        return Err(io::Error::other(format!("no response within {} s", patience.as_secs())));
     };
+    let status = status?;
     let (file, mut bytes) = (if status.success() { &mut stdout } else { &mut stderr }, Vec::new());
     file.rewind()?;
     file.read_to_end(&mut bytes)?;

@@ -10,7 +10,7 @@ use crate::{
     process::{ProcessIdentity, own_program, proxies},
     servers::core_share::CoreShare,
 };
-use nemesis::ProcessState;
+use nemesis::{ProcessState, polling::poll_until_blocking};
 use nix::sys::signal::Signal;
 use std::{
     ffi::OsStr,
@@ -18,7 +18,7 @@ use std::{
     os::unix::process::CommandExt,
     path::Path,
     process::{Child, ExitStatus, Stdio},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 /// The signals that stop the group, each with the time that it gets to exit.
@@ -64,21 +64,14 @@ impl TiupProcess {
 
     /// Waits for tiup itself to exit. Returns `None` if it still runs.
     pub fn wait(&mut self, within: Duration) -> Option<ExitStatus> {
-        let deadline = Instant::now() + within;
-        loop {
-            let status = self.child.try_wait().ok().flatten();
-            if status.is_some() || Instant::now() >= deadline {
-                return status;
-            }
-            std::thread::sleep(POLL);
-        }
+        poll_until_blocking(within, POLL, || self.child.try_wait().ok().flatten())
     }
 
     /// Stops tiup and its component, also if only the component is left.
     pub fn stop(&mut self) {
         let Some(leader) = self.identity.take() else { return };
         for (signal, within) in SIGNALS {
-            let (group, deadline) = (leader.group(), Instant::now() + within);
+            let group = leader.group();
             for process in &group {
                 let signal = if crate::process::signals::is_ignored(process.pid, signal) {
                     Signal::SIGTERM
@@ -90,9 +83,7 @@ impl TiupProcess {
                 }
             }
             let runs = |process: &ProcessIdentity| process.state() != ProcessState::Gone;
-            while group.iter().any(runs) && Instant::now() < deadline {
-                std::thread::sleep(POLL);
-            }
+            poll_until_blocking(within, POLL, || !group.iter().any(runs));
         }
         self.wait(Duration::ZERO);
     }

@@ -1,17 +1,19 @@
 //! What aimed faults need of a cluster: its servers by name, zones, and one disturbance of several
 //! servers.
 
-use super::failed;
-use crate::{UnderTestError, kinds::machines::Control, under_test::UnderTest};
+use crate::{
+    UnderTestError,
+    kinds::machines::Control,
+    under_test::{UnderTest, failed},
+};
 use client::pd_http::PdHttpError;
 use futures::future::join_all;
-use nemesis::{Disturbance, FAULTS_MAX, NetworkPlace, Scope, Server, StoreId, TargetError};
+use nemesis::{
+    Disturbance, FAULTS_MAX, NetworkPlace, Scope, Server, StoreId, TargetError, polling::poll_until,
+};
 use plan::{Plan, config::Config};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
-use tokio::{
-    task::spawn_blocking,
-    time::{Instant, sleep},
-};
+use tokio::task::spawn_blocking;
 
 /// The mechanisms know one server for each fault. So each further victim gets a number of its own,
 /// this far from the previous one.
@@ -83,14 +85,17 @@ impl UnderTest {
                     .await?;
             }
         }
-        let deadline = Instant::now() + SPREAD_WITHIN;
-        while !self.spread(zones).await? {
-            if Instant::now() > deadline {
-                let why = "PD did not spread the replicas over the zones within 3 minutes";
-                return Err(UnderTestError::Process(why.into()));
+        let look = || async {
+            match self.spread(zones).await {
+                Ok(false) => None,
+                spread => Some(spread),
             }
-            sleep(LOOK_EVERY).await;
-        }
+        };
+        let Some(spread) = poll_until(SPREAD_WITHIN, LOOK_EVERY, look).await else {
+            let why = "PD did not spread the replicas over the zones within 3 minutes";
+            return Err(UnderTestError::Process(why.into()));
+        };
+        spread?;
         Ok(())
     }
 

@@ -1,7 +1,7 @@
 //! Takes single steps of a replica change through PD, on a cluster that the tester started.
 
-use super::{failed, until_accepted};
-use crate::under_test::UnderTest;
+use super::until_accepted;
+use crate::under_test::{UnderTest, failed};
 use nemesis::{ChangeSteps, Pending, RegionId, StoreId};
 
 const REPAIR_LIMIT: &str = "replica-schedule-limit";

@@ -1,7 +1,9 @@
 //! Gives the nemesis the churn of a real cluster that the tester started.
 
-use super::failed;
-use crate::{faults::churn::SplitPoints, under_test::UnderTest};
+use crate::{
+    faults::churn::SplitPoints,
+    under_test::{UnderTest, failed},
+};
 use futures::{FutureExt, TryFutureExt, future::BoxFuture};
 use nemesis::{Churn, ChurnCounts, Pending};
 

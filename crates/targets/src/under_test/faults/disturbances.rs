@@ -5,17 +5,20 @@
 //! store is started meanwhile: a starting store waits for PD, so a start that holds the cluster
 //! would keep PD from being started.
 
-use super::{aims::NEXT_VICTIM, failed, full_disks::UsageLog};
+use super::aims::NEXT_VICTIM;
 use crate::{
     faults::disks::EndedDisturbance,
     kinds::machines::{Control, Machines},
-    under_test::UnderTest,
+    under_test::{
+        UnderTest,
+        active_faults::{Disturbances, PdDown},
+        failed,
+    },
 };
 use nemesis::{Disturbance, NetworkPlace, ProcessState, StoreId, TargetError};
-use parking_lot::Mutex;
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 use tokio::{
-    sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard, RwLock},
+    sync::{OwnedRwLockReadGuard, OwnedRwLockWriteGuard},
     task::spawn_blocking,
     time::timeout,
 };
@@ -23,33 +26,7 @@ use tokio::{
 /// The longest wait for PD, or for the start of a store.
 const TURN_PATIENCE: Duration = Duration::from_mins(2);
 
-/// The faults that have PD down; one at most.
-#[derive(Debug, Default)]
-pub(crate) struct Disturbances {
-    down: Mutex<BTreeMap<usize, PdDown>>,
-    /// The fault that lets the disk of a PD hang.
-    hung: Mutex<BTreeMap<usize, Option<OwnedRwLockWriteGuard<()>>>>,
-    /// The servers of each aimed fault.
-    pub(crate) victims: Mutex<BTreeMap<usize, Vec<NetworkPlace>>>,
-    /// The faults that have filled a disk.
-    pub(crate) full: Mutex<BTreeMap<usize, UsageLog>>,
-    turns: Arc<RwLock<()>>,
-}
-
-/// PD, while a fault has it down.
-#[derive(Debug)]
-struct PdDown {
-    place: NetworkPlace,
-    how: Control,
-    _turn: Option<OwnedRwLockWriteGuard<()>>,
-}
-
 impl Disturbances {
-    /// Returns true if a fault has PD down.
-    pub(crate) fn has_pd_down(&self) -> bool {
-        !self.down.lock().is_empty() || !self.hung.lock().is_empty()
-    }
-
     /// Waits until no fault has PD down, and keeps it so until the guard is dropped.
     pub(crate) async fn with_pd(&self) -> Result<OwnedRwLockReadGuard<()>, TargetError> {
         let turn = timeout(TURN_PATIENCE, Arc::clone(&self.turns).read_owned()).await;

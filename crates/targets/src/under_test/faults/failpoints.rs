@@ -2,58 +2,36 @@
 //!
 //! A failpoint lives in a process, so a restart removes it. The user's are then set again.
 
-use super::failed;
 use crate::{
     UnderTestError,
     faults::failpoints::{
         FAULT_MARKER, FailpointApi, HitWatch, USER_MARKER, actions, paused::PauseWatch,
     },
     process::ProcessIdentity,
-    under_test::UnderTest,
+    under_test::{UnderTest, active_faults::OfFault, failed},
 };
 use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
 };
 use histories::fault::ModeEffect;
-use nemesis::{Capability, Failpoint, ProcessState, StoreId, TargetError};
-use parking_lot::Mutex;
+use nemesis::{Capability, Failpoint, ProcessState, StoreId, TargetError, polling::poll_until};
 use plan::{Plan, config::OwnFailpoint};
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    ops::ControlFlow::{Break, Continue},
     time::Duration,
 };
-use tokio::{
-    sync::watch,
-    time::{Instant, sleep, timeout},
-};
+use tokio::{sync::watch, time::timeout};
 
 const POLL: Duration = Duration::from_millis(200);
 /// The time in which a store that serves also opens its status port.
 const STATUS_WITHIN: Duration = Duration::from_secs(30);
 
-/// The failpoints that are set now.
-#[derive(Debug, Default)]
-pub(crate) struct Failpoints {
-    of_faults: Mutex<BTreeMap<usize, OfFault>>,
-    /// The points that a fault has replaced and removed, which the user may have set too.
-    removed: Mutex<BTreeSet<(StoreId, String)>>,
-}
-
-#[derive(Debug, Clone)]
-struct OfFault {
-    store: StoreId,
-    process: ProcessIdentity,
-    point: Failpoint,
-    delay_ms: Option<u64>,
-    watch: HitWatch,
-}
-
 /// One of the user's failpoints in one process.
 struct OfUser {
-    store: StoreId,
-    process: ProcessIdentity,
-    watch: HitWatch,
+    pub(crate) store: StoreId,
+    pub(crate) process: ProcessIdentity,
+    pub(crate) watch: HitWatch,
 }
 
 impl UnderTest {
@@ -259,14 +237,20 @@ impl UnderTest {
         process: &ProcessIdentity,
         name: &str,
     ) -> Result<(), TargetError> {
-        let deadline = Instant::now() + STATUS_WITHIN;
-        while process.state() != ProcessState::Gone {
-            match self.failpoint_api(store)?.remove(name).await {
-                Err(_) if Instant::now() < deadline => sleep(POLL).await,
-                removed => return removed.map_err(failed),
+        let attempt = || async {
+            if process.state() == ProcessState::Gone {
+                return Break(Ok(()));
             }
-        }
-        Ok(())
+            match self.failpoint_api(store) {
+                Ok(api) => match api.remove(name).await {
+                    Ok(()) => Break(Ok(())),
+                    Err(error) => Continue(Err(failed(error))),
+                },
+                Err(error) => Break(Err(error)),
+            }
+        };
+        let (Break(removed) | Continue(removed)) = poll_until(STATUS_WITHIN, POLL, attempt).await;
+        removed
     }
 
     /// Waits until a store's status port responds. Returns the API, and whether the store has it.
@@ -274,15 +258,10 @@ impl UnderTest {
         &self,
         store: StoreId,
     ) -> Result<(FailpointApi, bool), TargetError> {
-        let (api, deadline) = (self.failpoint_api(store)?, Instant::now() + STATUS_WITHIN);
-        loop {
-            match api.exists().await {
-                Ok(exists) => return Ok((api, exists)),
-                Err(_) if Instant::now() < deadline => sleep(POLL).await,
-                Err(error) => {
-                    return Err(failed(format_args!("the status port of store-{store}: {error}")));
-                }
-            }
+        let api = self.failpoint_api(store)?;
+        match poll_until(STATUS_WITHIN, POLL, || api.exists()).await {
+            Ok(exists) => Ok((api, exists)),
+            Err(error) => Err(failed(format_args!("the status port of store-{store}: {error}"))),
         }
     }
 

@@ -4,30 +4,21 @@
 //! TiKV checks its free space at start-up and then periodically, in some versions only once a
 //! minute. A store that does not notice a change soon is therefore restarted.
 
-use super::failed;
-use crate::under_test::UnderTest;
-use nemesis::{Disturbance, StoreId, TargetError};
+use crate::under_test::active_faults::UsageLog;
+use crate::under_test::{UnderTest, failed};
+use nemesis::{Disturbance, StoreId, TargetError, polling::poll_until};
 use std::{
     fs::{self, File},
     io::{BufRead, BufReader, Seek, SeekFrom},
     path::PathBuf,
     time::Duration,
 };
-use tokio::time::{Instant, sleep};
 
 /// The time in which a store that checks every second notices a change.
 const NOTICES_WITHIN: Duration = Duration::from_secs(3);
 /// The time in which a restarted store makes its first check.
 const FIRST_CHECK_WITHIN: Duration = Duration::from_secs(20);
 const POLL: Duration = Duration::from_millis(200);
-
-/// The part of a store's log that was written since its disk was filled.
-#[derive(Debug, Clone)]
-pub(crate) struct UsageLog {
-    store: StoreId,
-    path: PathBuf,
-    offset: u64,
-}
 
 impl UnderTest {
     /// Fills a store's disk. If it is only almost full, waits until the store has noticed.
@@ -90,14 +81,8 @@ impl UsageLog {
 
     /// Waits until the store considers its space low, or no longer does. Returns true if in time.
     async fn await_low(&self, wanted: bool, within: Duration) -> bool {
-        let deadline = Instant::now() + within;
-        while self.usages().last().is_some_and(|usage| is_low(usage)) != wanted {
-            if Instant::now() >= deadline {
-                return false;
-            }
-            sleep(POLL).await;
-        }
-        true
+        let look = || async { self.usages().last().is_some_and(|usage| is_low(usage)) == wanted };
+        poll_until(within, POLL, look).await
     }
 }
 

@@ -15,7 +15,7 @@ mod late_exits;
 pub(crate) mod operations;
 pub(crate) mod stalls;
 
-use super::{ASK_AGAIN, POLL, StorePlace, UnderTest};
+use super::{ASK_AGAIN, POLL, StorePlace, UnderTest, failed};
 use crate::{
     faults::disks,
     kinds::machines::{Control, Machines, Observed},
@@ -322,8 +322,4 @@ fn seen(stores: Vec<StoreId>, processes: Vec<ProcessIdentity>) -> Vec<SeenProces
         signalled: None,
     };
     stores.into_iter().zip(processes).map(of).collect()
-}
-
-pub(super) fn failed(error: impl std::fmt::Display) -> TargetError {
-    TargetError::Failed(error.to_string())
 }

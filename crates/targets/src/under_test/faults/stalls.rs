@@ -1,33 +1,13 @@
 //! Stalls: one thread pool of a store that the tester started is stopped.
 
-use super::failed;
 use crate::{
     faults::stopped_threads::{StoppedThreads, threads_of},
-    under_test::UnderTest,
+    under_test::{UnderTest, active_faults::Stall, failed},
 };
 use nemesis::{NetworkPlace, Pool, StoreId, TargetError};
-use parking_lot::Mutex;
 use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, OnceLock},
-};
+use std::sync::Arc;
 use tokio::task::spawn_blocking;
-
-/// The stalls of a cluster.
-#[derive(Debug, Default)]
-pub(crate) struct Stalls {
-    active: Arc<Mutex<BTreeMap<usize, Stall>>>,
-    pools: OnceLock<Result<Vec<Pool>, String>>,
-}
-
-#[derive(Debug)]
-struct Stall {
-    victim: (StoreId, Pool),
-    threads: StoppedThreads,
-    /// The threads in words.
-    subject: String,
-}
 
 impl UnderTest {
     /// Returns the pools that can be stalled, or why there are none. The stores must be serving.

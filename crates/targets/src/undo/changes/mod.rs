@@ -14,6 +14,7 @@ use crate::{
 };
 use client::{PdHttp, Security};
 use histories::Key;
+use nemesis::polling::poll_until;
 use plan::config::{ApiVersion, AttachConfig, TargetConfig};
 use run_directory::{RunDirectory, write_whole};
 use serde::{Deserialize, Serialize};
@@ -268,28 +269,24 @@ impl Undo {
         security: Option<&Security>,
     ) -> Result<Option<String>, UnderTestError> {
         let pd = PdHttp::of_members(members, PD_PATIENCE, security)?;
-        let deadline = Instant::now() + PATIENCE;
-        loop {
-            let restored = match pd.max_replicas().await {
-                Ok(now) if now == wanted => return Ok(None),
-                Ok(now) if !self.own_replicas.contains(&now) => {
-                    return Ok(Some(format!(
-                        "kept max-replicas at {now}, which another user has set (it was {wanted})"
-                    )));
-                }
-                Ok(_) => pd.set_max_replicas(wanted).await,
-                Err(error) => Err(error),
-            };
-            match restored {
-                Ok(()) => return Ok(Some(format!("restored max-replicas to {wanted}"))),
-                Err(error) if Instant::now() >= deadline => {
-                    return Err(UnderTestError::NotUndone(format!(
-                        "max-replicas could not be restored to {wanted}: {error}"
-                    )));
-                }
-                Err(_) => tokio::time::sleep(TRY_AGAIN_AFTER).await,
+        let attempt = || async {
+            let now = pd.max_replicas().await?;
+            if now == wanted {
+                return Ok(None);
             }
-        }
+            if !self.own_replicas.contains(&now) {
+                return Ok(Some(format!(
+                    "kept max-replicas at {now}, which another user has set (it was {wanted})"
+                )));
+            }
+            let restored = pd.set_max_replicas(wanted).await;
+            restored.map(|()| Some(format!("restored max-replicas to {wanted}")))
+        };
+        poll_until(PATIENCE, TRY_AGAIN_AFTER, attempt).await.map_err(|error| {
+            UnderTestError::NotUndone(format!(
+                "max-replicas could not be restored to {wanted}: {error}"
+            ))
+        })
     }
 }
 

@@ -10,8 +10,10 @@ use std::{
     io::{self, ErrorKind},
     os::unix::fs::{DirBuilderExt, MetadataExt},
     path::{Path, PathBuf},
-    time::{Duration, Instant},
+    time::Duration,
 };
+
+use nemesis::polling::poll_until_blocking;
 
 /// The time for another tester to remove the folders that dead ones left.
 const TIDIED_WITHIN: Duration = Duration::from_secs(10);
@@ -103,18 +105,16 @@ impl StateDirectory {
 /// its age.
 pub(super) fn changing(state: &Path) -> io::Result<File> {
     let directory = File::open(state)?;
-    let until = Instant::now() + TIDIED_WITHIN;
-    loop {
-        match directory.try_lock_shared() {
-            Ok(()) => return Ok(directory),
-            Err(TryLockError::WouldBlock) if Instant::now() < until => std::thread::sleep(POLL),
-            Err(TryLockError::WouldBlock) => {
-                let why = "another jepsen-tikv process still holds the lock on that directory";
-                return Err(io::Error::new(ErrorKind::WouldBlock, why));
-            }
-            Err(TryLockError::Error(error)) => return Err(error),
-        }
-    }
+    let attempt = || match directory.try_lock_shared() {
+        Ok(()) => Some(Ok(())),
+        Err(TryLockError::WouldBlock) => None,
+        Err(TryLockError::Error(error)) => Some(Err(error)),
+    };
+    let Some(locked) = poll_until_blocking(TIDIED_WITHIN, POLL, attempt) else {
+        let why = "another jepsen-tikv process still holds the lock on that directory";
+        return Err(io::Error::new(ErrorKind::WouldBlock, why));
+    };
+    locked.map(|()| directory)
 }
 
 /// Returns true for `.20260102T030405.678Z-PID`, with a number for another try and `.gone` at the

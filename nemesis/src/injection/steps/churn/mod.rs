@@ -9,6 +9,7 @@ mod tests;
 use crate::{
     Churn,
     injection::{Ended, Injection, shared_state::SharedState},
+    polling::poll_until,
     view::TargetError,
 };
 use histories::{FaultEvent, FaultStep, What, fault::field};
@@ -161,11 +162,5 @@ async fn keep_counting(churn: &dyn Churn) -> Infallible {
 
 /// Keeps trying even after the run has ended, since a later run may use the cluster.
 async fn restore(churn: &dyn Churn) -> Result<(), TargetError> {
-    let began = crate::awake::Instant::now();
-    loop {
-        match churn.restore().await {
-            Err(_) if began.elapsed() < PD_WITHIN => sleep(STEP_EVERY).await,
-            result => return result,
-        }
-    }
+    poll_until(PD_WITHIN, STEP_EVERY, || churn.restore()).await
 }

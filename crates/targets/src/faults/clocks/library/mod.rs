@@ -10,7 +10,7 @@ mod tests;
 use super::{ProcessClocks, control::Control, orders::Seen};
 use crate::{UnderTestError, blocking, process::ProcessIdentity};
 use cluster::process_clock::Bend;
-use nemesis::{Capability, ProcessState};
+use nemesis::{Capability, ProcessState, polling::poll_until_blocking};
 use plan::config::{Config, TargetConfig};
 use rustix::fs::{MemfdFlags, SealFlags, fcntl_add_seals, memfd_create};
 use std::{
@@ -20,7 +20,7 @@ use std::{
     path::{Path, PathBuf},
     process::Stdio,
     sync::{Arc, OnceLock},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 const LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/clocks.so"));
@@ -131,13 +131,13 @@ impl StoreClocks {
     fn set(&mut self, clock: Bend) -> io::Result<Option<Seen>> {
         self.control.set(clock)?;
         let before_ms = std::mem::replace(&mut self.wall_offset_ms, clock.wall_offset_ms);
-        let started = Instant::now();
-        while !self.control.was_read()? {
+        let look = || match self.control.was_read() {
             // A pause does not end the wait, because `cpu-pressure` consists of short ones.
-            if self.process.state() == ProcessState::Gone || started.elapsed() >= self.read_within {
-                return Ok(None);
-            }
-            std::thread::sleep(POLL);
+            Ok(false) if self.process.state() != ProcessState::Gone => None,
+            was_read => Some(was_read),
+        };
+        if !poll_until_blocking(self.read_within, POLL, look).unwrap_or(Ok(false))? {
+            return Ok(None);
         }
         Ok(Some(Seen {
             lead_us: self.control.lead_ms()?.saturating_mul(1_000),

@@ -9,13 +9,15 @@ use super::{
     tester_pod::TesterPod,
 };
 use crate::remote::{host_shell::waiting::retried, shell};
+use nemesis::polling::poll_until_blocking;
 use std::{
     ffi::OsString,
     io::{self, IsTerminal, Read, stderr, stdin, stdout},
+    ops::ControlFlow::{Break, Continue},
     os::unix::ffi::OsStrExt,
     process::{Command, Stdio},
     thread::{ScopedJoinHandle, sleep},
-    time::{Duration, Instant},
+    time::Duration,
 };
 use text::outlet;
 
@@ -117,20 +119,17 @@ impl Session<'_> {
 
     /// Repeats a call until the pod responds or is known to be lost.
     pub fn reconnect(&self, pod: &TesterPod<'_>, words: &[&str]) -> Result<String, Broken> {
-        let began = Instant::now();
-        loop {
-            match pod.call(words) {
-                Ok(reply) => return Ok(reply),
-                Err(_) if self.launcher.tester_pod().is_ok_and(|it| it.is_none()) => {
-                    let why = "the tester's pod was lost, with its results";
-                    return Err(Broken::Empty(why.into()));
-                }
-                Err(why) if began.elapsed() > RECONNECT_WITHIN || (self.signals)() > 1 => {
-                    return Err(Broken::Unfetched(why));
-                }
-                Err(_) => sleep(10 * POLL),
+        let attempt = || match pod.call(words) {
+            Ok(reply) => Break(Ok(reply)),
+            Err(_) if self.launcher.tester_pod().is_ok_and(|pod| pod.is_none()) => {
+                Break(Err(Broken::Empty("the tester's pod was lost, with its results".into())))
             }
-        }
+            Err(why) if (self.signals)() > 1 => Break(Err(Broken::Unfetched(why))),
+            Err(why) => Continue(Err(Broken::Unfetched(why))),
+        };
+        let (Break(reply) | Continue(reply)) =
+            poll_until_blocking(RECONNECT_WITHIN, 10 * POLL, attempt);
+        reply
     }
 }
 

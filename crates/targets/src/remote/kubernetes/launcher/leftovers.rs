@@ -6,12 +6,9 @@ use crate::{
     remote::kubernetes::pod::{items, text},
 };
 use jiff::Timestamp;
+use nemesis::polling::poll_until_blocking;
 use serde_json::Value;
-use std::{
-    path::Path,
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::{path::Path, thread::sleep, time::Duration};
 
 /// A launcher that has not renewed its lease for this many seconds is dead.
 const SILENCE_S: u64 = 25;
@@ -26,10 +23,9 @@ impl Launcher {
         } else {
             if let Some(pod) = self.abandoned_pod()? {
                 pod.call(&["interrupt"]).map_err(NotUndone)?;
-                let deadline = Instant::now() + REMOVED_WITHIN;
-                while pod.call(&["is_running"]).is_ok() && Instant::now() < deadline {
-                    sleep(Duration::from_secs(1));
-                }
+                poll_until_blocking(REMOVED_WITHIN, Duration::from_secs(1), || {
+                    pod.call(&["is_running"]).is_err()
+                });
                 pod.fetch(Path::new("."), saved_in).map_err(NotUndone)?;
                 text::note(format_args!(
                     "saved an abandoned run's files in {}",

@@ -1,6 +1,6 @@
 //! Forces a compaction through a store's debug service, and observes its result.
 
-use crate::under_test::{UnderTest, faults::failed};
+use crate::under_test::{UnderTest, failed};
 use client::{DirectOptions, direct::Connection};
 use futures::{
     FutureExt,

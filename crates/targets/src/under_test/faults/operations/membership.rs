@@ -6,11 +6,10 @@
 use crate::{
     kinds::deployment::StorePlace,
     observe::observed_cluster::ObservedCluster,
-    under_test::{UnderTest, faults::failed},
+    under_test::{UnderTest, failed},
 };
-use nemesis::{Operation, ProcessState, StoreId, TargetError};
+use nemesis::{Operation, ProcessState, StoreId, TargetError, polling::poll_until};
 use std::{net::SocketAddr, time::Duration};
-use tokio::time::{Instant, sleep};
 
 /// The largest number of stores beyond those of the plan: each needs memory and ports.
 const EXTRA_STORES_MAX: usize = 2;
@@ -46,7 +45,7 @@ impl UnderTest {
             self.has_state(store, "Up").await
                 && self.pd.set_store_limit(store, PEERS_PER_MINUTE).await.is_ok()
         };
-        if !eventually(is_up).await {
+        if !poll_until(CHANGES_WITHIN, POLL, is_up).await {
             tracing::warn!("PD does not report the new store-{store} as up");
         }
         Ok(store)
@@ -74,9 +73,9 @@ impl UnderTest {
         &self,
         store: StoreId,
     ) -> Result<Option<String>, TargetError> {
-        eventually(
-            || async move { self.pd.store(store).await.is_ok_and(|it| it.state != "Offline") },
-        )
+        poll_until(CHANGES_WITHIN, POLL, || async move {
+            self.pd.store(store).await.is_ok_and(|it| it.state != "Offline")
+        })
         .await;
         // PD rejects this if, and only if, the store has become a tombstone.
         let cancelled = self.pd.cancel_store_deletion(store).await;
@@ -111,7 +110,7 @@ impl UnderTest {
             self.pd.delete_store(lost, true).await.is_ok()
                 || self.has_state(lost, "Tombstone").await
         };
-        if !eventually(is_deleted).await {
+        if !poll_until(CHANGES_WITHIN, POLL, is_deleted).await {
             return Err(failed(format_args!("PD did not delete store-{lost}")));
         }
         let address = self.on_local(move |cluster| Ok(cluster.release_address(lost))).await?;
@@ -125,7 +124,7 @@ impl UnderTest {
                 regions.iter().flat_map(|region| &region.peers).all(|peer| peer.store_id != lost)
             })
         };
-        eventually(is_rebuilt)
+        poll_until(CHANGES_WITHIN, POLL, is_rebuilt)
             .await
             .then(|| format!("store-{new} replaced store-{lost}, whose replicas were all rebuilt"))
     }
@@ -133,16 +132,4 @@ impl UnderTest {
     async fn has_state(&self, store: StoreId, state: &str) -> bool {
         self.pd.store(store).await.is_ok_and(|it| it.state == state)
     }
-}
-
-/// Polls a condition. Returns false if it does not hold in time.
-async fn eventually<F: Future<Output = bool>>(holds: impl Fn() -> F) -> bool {
-    let deadline = Instant::now() + CHANGES_WITHIN;
-    while !holds().await {
-        if Instant::now() >= deadline {
-            return false;
-        }
-        sleep(POLL).await;
-    }
-    true
 }

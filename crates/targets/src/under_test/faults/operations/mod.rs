@@ -6,33 +6,12 @@
 mod compaction;
 mod membership;
 
-use super::failed;
-use crate::{UnderTestError, kinds::local_cluster::LocalCluster, under_test::UnderTest};
+use crate::{
+    UnderTestError,
+    kinds::local_cluster::LocalCluster,
+    under_test::{UnderTest, active_faults::UnderWay, failed},
+};
 use nemesis::{Operation, ProcessState, StoreId, TargetError};
-use parking_lot::Mutex;
-use std::collections::BTreeMap;
-
-/// The operations under way, by fault.
-#[derive(Debug, Default)]
-pub(crate) struct Operations(Mutex<BTreeMap<usize, UnderWay>>);
-
-#[derive(Debug, Clone)]
-struct UnderWay {
-    operation: Operation,
-    store: StoreId,
-    /// What the beginning achieved in words, or the old executable of an upgrade.
-    achieved: Option<String>,
-}
-
-impl Operations {
-    pub(crate) fn has(&self, fault: usize) -> bool {
-        self.0.lock().contains_key(&fault)
-    }
-
-    fn count(&self, operation: Operation) -> usize {
-        self.0.lock().values().filter(|it| it.operation == operation).count()
-    }
-}
 
 impl UnderTest {
     pub(crate) async fn check_operation(
