@@ -51,7 +51,7 @@ impl Args for TargetWords {
 
 #[cfg(test)]
 mod tests {
-    use crate::cli::{Command, commands::nightly::read_test_flags, parse_from};
+    use crate::cli::{Command, commands::searching::nightly::read_test_flags, parse_from};
     use campaigns::nightly::NightSettings;
 
     #[test]

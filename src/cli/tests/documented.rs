@@ -4,7 +4,7 @@
 //! that begins with `jepsen-tikv` is parsed. An abbreviation with `…` is left out; a shell's
 //! variables are replaced by their values.
 
-use crate::cli::{commands::nightly::read_test_flags, parse_from};
+use crate::cli::{commands::searching::nightly::read_test_flags, parse_from};
 use campaigns::nightly::{NightSettings, matrix};
 use std::path::{Path, PathBuf};
 use yaml_rust2::{Yaml, YamlLoader};

@@ -1,6 +1,6 @@
 //! Tests the matrix of a night with the flags that a user can type.
 
-use crate::cli::commands::nightly::read_test_flags;
+use crate::cli::commands::searching::nightly::read_test_flags;
 use campaigns::nightly::{
     NightSettings,
     matrix::{Matrix, Tried, combine, replay_flags},

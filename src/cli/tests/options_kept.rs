@@ -4,7 +4,7 @@
 //! The flags come from clap, so [`SAMPLES`] needs a row only for one that has conditions.
 
 use super::repeated::spellings;
-use crate::cli::{Cli, Command, commands::nightly::read_test_flags, parse_from};
+use crate::cli::{Cli, Command, commands::searching::nightly::read_test_flags, parse_from};
 use Kept::{InExecution, InFile, OnlyByTest, Untried};
 use campaigns::nightly::{NightSettings, Span, matrix};
 use clap::CommandFactory;

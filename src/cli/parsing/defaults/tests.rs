@@ -94,7 +94,7 @@ fn a_file_ranks_above_what_a_kind_implies() {
 fn plan_draw_takes_the_table_of_test() {
     let cli = parsed("[test]\nstores = 7\n", &["plan", "draw"]).expect("usable");
     let Command::Plan(plan) = cli.command else { panic!("not a plan") };
-    let crate::cli::commands::plan::PlanCommand::Draw(args) = plan.command else {
+    let crate::cli::commands::running::plan::PlanCommand::Draw(args) = plan.command else {
         panic!("no draw")
     };
     assert_eq!(args.shape.stores, 7);

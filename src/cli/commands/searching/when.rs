@@ -37,7 +37,7 @@ pub struct WhenArgs {
 impl WhenArgs {
     /// Returns the checked search.
     pub fn search(&self) -> Result<Search, Failure> {
-        let plan = super::replay::stored(&self.run, false, &self.named)?;
+        let plan = crate::cli::commands::running::replay::stored(&self.run, false, &self.named)?;
         let is_simulated = plan.config.target.capabilities().virtual_time;
         let usual = if is_simulated { IN_VIRTUAL_TIME } else { ON_PROCESSES };
         Ok(Search {

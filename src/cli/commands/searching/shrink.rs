@@ -1,6 +1,6 @@
 //! The flags of `shrink`.
 
-use super::replay::stored;
+use crate::cli::commands::running::replay::stored;
 use crate::{
     cli::{flags::named::NamedArgs, parse_ms},
     failure::{Exit, Failure},
