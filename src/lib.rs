@@ -108,7 +108,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
         cli::Command::Test(args) => commands::test::command(&args),
         cli::Command::BenchRecording(args) => {
-            running::run_steps::recording_cost(args.plan(args.config()?)?, &args.runs_dir)
+            running::recording_cost::command(args.plan(args.config()?)?, &args.runs_dir)
         }
         cli::Command::Plan(args) => args.run(),
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),

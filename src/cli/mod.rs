@@ -46,6 +46,7 @@ pub use flags::{ending::EndingArgs, pd::PdFlags, reading::ReadArgs, target::on_p
 pub use plan::config::times::parse_ms;
 
 use crate::failure::Failure;
+use campaigns::attempts::Handover;
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
 use parsing::{applicable, equivalents, private, running::Running, suggested};
 use plan::config::bounds;
@@ -217,9 +218,9 @@ impl Command {
 pub struct InternalRunArgs {
     /// A run directory that contains only its plan, or the directory for the runs' clusters.
     pub directory: PathBuf,
-    /// The part of the plan that its file leaves out.
-    #[arg(long, value_name = "JSON", value_parser = |text: &str| serde_json::from_str::<plan::Unstored>(text))]
-    pub unstored: Option<plan::Unstored>,
+    /// What the plan's file leaves out, and the options of the output.
+    #[arg(long, value_name = "JSON", value_parser = |text: &str| serde_json::from_str::<Handover>(text))]
+    pub unstored: Option<Handover>,
 }
 
 /// The argument of `internal-supervisor`: the rest comes through its standard input.

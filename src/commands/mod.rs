@@ -3,6 +3,7 @@
 pub mod catalogues;
 pub mod clients;
 pub mod clusters;
+mod foreground;
 pub mod preflight;
 pub mod results;
 pub mod running;

@@ -1,42 +1,38 @@
-//! `test`, and the one way in which any command runs a plan: `scenario`, `simulate` and `replay`
-//! call [`run()`] too.
+//! `test`, and the way in which `scenario`, `simulate` and `replay` run a plan too.
 //!
-//! flags → survey → plan → consent → plan.json → history.jsonl → verdict.json → report
+//! flags → survey → drawn plan → consent → cluster → fitted plan → [`harness::run`]
 //!
-//! Each step gets the values and files of the one before, and asks nobody else.
+//! Each step gets only the values and files of the one before.
 
 use crate::{
     cli::{RUNS_TRIED, TestArgs, flags::watching},
-    commands::running::run_steps::{begin_judging, create_directory, record, repeated_by},
+    commands::foreground,
     failure::{Exit, Failure, ending},
-    watch::ended_page::Conclusion,
 };
-use campaigns::{attempts::RunOptions, coverage, next::Next, parts, replay, shrink::SMALLEST_PLAN};
-use judge::{RunVerdict, Verdict};
+use campaigns::{next::Next, parts, replay, shrink::SMALLEST_PLAN};
+use harness::OutputOptions;
+use judge::Verdict;
 use plan::Plan;
 use run::preflight::{consent, pace};
-use run_directory::RunDirectory;
+use run_directory::{RunDirectory, write_whole};
 use std::path::Path;
 use targets::{
-    preflight::survey::{Survey, survey},
+    preflight::survey::{Survey, refuse_place, survey},
     servers::reject_bad_settings,
+    undo::heal,
 };
 
-/// Who asked for a run.
-#[derive(Clone, Copy)]
-pub enum Requester<'a> {
-    /// The user, who may have to consent first.
-    User {
-        /// What was found on the target.
-        survey: &'a Survey,
-        /// The earlier run or the plan's file that this run repeats.
-        from: Option<&'a Path>,
-        /// The folder in which the run gets its directory.
-        runs_dir: &'a Path,
-    },
-    /// A campaign, which has the user's consent, has put the plan into this directory, and counts
-    /// the run itself.
-    Campaign(&'a RunDirectory),
+/// One run that the user has asked for.
+pub struct UserRun<'a> {
+    /// The plan as it was drawn or read.
+    pub plan: Plan,
+    /// What was found on the target.
+    pub survey: Survey,
+    pub options: OutputOptions,
+    /// The earlier run or the plan's file that this run repeats.
+    pub from: Option<&'a Path>,
+    /// The folder in which the run gets its directory.
+    pub runs_dir: &'a Path,
 }
 
 /// Draws a plan from the flags, and runs it.
@@ -46,72 +42,66 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
     }
     let request = args.request()?;
     let (config, survey) = survey(args.config()?)?;
-    let as_run = |plan: &Plan| Ok(vec![pace::fit_lengths(plan, &survey)?]);
-    let plan = args.tested_plan(&request, &config, as_run)?;
+    // Longer faults can leave no room for a named one, so each seed is tried with those.
+    let preview = |drawn: &Plan| Ok(vec![pace::fit_lengths(drawn, &survey)?]);
+    let plan = args.tested_plan(&request, &config, preview)?;
     args.warn_of_single_fault(&plan);
-    run(plan, Requester::User { survey: &survey, from: None, runs_dir: &args.runs_dir })
+    let options = args.output_options();
+    run(&UserRun { plan, survey, options, from: None, runs_dir: &args.runs_dir })
 }
 
-/// Obtains consent, runs a plan, checks its history and reports the verdict.
-pub fn run(mut plan: Plan, requester: Requester<'_>) -> Result<Exit, Failure> {
-    watching::check(&plan.execution)?;
-    let mut earlier_failure = None;
-    let files = match requester {
-        Requester::Campaign(files) => files.clone(),
-        Requester::User { survey, from, runs_dir } => {
-            // `from` may be the link `latest`, which is about to move.
-            earlier_failure = from.and_then(replay::failure_of);
-            if plan.execution.json {
-                text::results_to_stderr();
-            }
-            plan = consent::obtain(&pace::fit_lengths(&plan, survey)?, survey)?;
-            create_directory(&plan, from, runs_dir)? // → plan.json
-        }
-    };
-    let options = RunOptions::of(&plan);
-
-    let (troubles, mut page) = record(&plan, &files)?; // → history.jsonl
-
-    let quit_at_signal = begin_judging(&files, &page)?;
-    let judged = judge::check_recorded(&files, &options.judging());
-    if let Requester::User { runs_dir, .. } = requester
-        && let Ok(judgement) = &judged
-    {
-        coverage::count(runs_dir, &plan, &judgement.nemesis.coverage);
+/// Obtains consent, runs the plan in a new directory, and suggests what to do about a failure.
+pub fn run(asked: &UserRun<'_>) -> Result<Exit, Failure> {
+    let UserRun { options, from, runs_dir, .. } = *asked;
+    watching::check(&options)?;
+    // `from` may be the link `latest`, which is about to move.
+    let earlier_failure = from.and_then(replay::failure_of);
+    if options.json {
+        text::results_to_stderr();
     }
-    let conclusion = Conclusion::of(&judged);
-    let internal_error =
-        judged.as_ref().ok().and_then(Verdict::internal_error).map(Failure::software);
+    let plan = consent::obtain(&asked.plan, &asked.survey)?;
+    let directory = create_directory(&plan, from, runs_dir)?;
 
-    // → verdict.json, report.html, the terminal
-    let repeat = repeated_by(&plan, &files);
-    let verdict = report::conclude_with(&files, judged, &troubles, &repeat, options.output);
-    if matches!(verdict, Ok(RunVerdict::Invalid | RunVerdict::Stuck)) {
-        text::complain(campaigns::bug_report::write(&files));
-    }
-    drop(quit_at_signal);
-    page.end(conclusion, &files);
-    let exit = internal_error.map_or_else(|| ending(verdict), Err)?;
+    let exit = foreground::run(&plan, options, &directory, Some(runs_dir))?;
 
     if let Some(failure) = &earlier_failure {
-        replay::note_other_failure(failure, &files);
+        replay::note_other_failure(failure, &directory);
     }
-    if let Requester::User { from, .. } = requester
-        && matches!(exit, Exit::Invalid | Exit::Stuck)
-        && !plan.execution.json
-    {
-        print_next_commands(&files, from);
+    if matches!(exit, Exit::Invalid | Exit::Stuck) && !options.json {
+        print_next_commands(&directory, from);
     }
     Ok(exit)
 }
 
+/// Creates the run directory with its `plan.json`, once the machine allows the run.
+fn create_directory(
+    plan: &Plan,
+    from: Option<&Path>,
+    runs_dir: &Path,
+) -> Result<RunDirectory, Failure> {
+    let name = if plan.config.target.capabilities().virtual_time {
+        format!("simulated-{}", plan.config.name)
+    } else {
+        heal::before_a_run()?;
+        refuse_place(&plan.started(), runs_dir)?;
+        reject_bad_settings(&plan.started())?;
+        plan.config.name.clone()
+    };
+    let directory = match from {
+        Some(from) => RunDirectory::create_derived(runs_dir, &name, from)?,
+        None => RunDirectory::create(runs_dir, &name)?,
+    };
+    write_whole(&directory.plan(), &plan.to_json()?)?;
+    Ok(directory)
+}
+
 /// Prints the commands that examine a failed run, and the one that shrinks it.
-fn print_next_commands(files: &RunDirectory, from: Option<&Path>) {
-    let Some(judged) = text::complain(Verdict::read(files)).flatten() else { return };
-    let mut next = Next::default().examine(files, &judged);
+fn print_next_commands(directory: &RunDirectory, from: Option<&Path>) {
+    let Some(verdict) = text::complain(Verdict::read(directory)).flatten() else { return };
+    let mut next = Next::default().examine(directory, &verdict);
     let is_shrunk = from.is_some_and(|path| path.ends_with(SMALLEST_PLAN));
     if !is_shrunk {
-        next = next.shrink(files.path());
+        next = next.shrink(directory.path());
     }
     next.print();
 }
@@ -122,13 +112,14 @@ fn command_in_parts(args: &TestArgs, part_ms: u64) -> Result<Exit, Failure> {
     let mut config = args.config()?;
     parts::prepare(&mut config, part_ms)?;
     let (config, survey) = survey(config)?;
-    let first_parts = |plan: &Plan| {
-        let paced = pace::fit_lengths(plan, &survey)?;
-        Ok(parts::plans(&paced, part_ms).take(RUNS_TRIED).collect::<Result<_, _>>()?)
+    let parts_of = |whole: &Plan| parts::plans(whole, part_ms);
+    let preview = |drawn: &Plan| {
+        let first_parts = parts_of(&pace::fit_lengths(drawn, &survey)?).take(RUNS_TRIED);
+        Ok(first_parts.collect::<Result<_, _>>()?)
     };
-    let plan = pace::fit_lengths(&args.tested_plan(&request, &config, first_parts)?, &survey)?;
-    args.warn_of_single_fault(&plan);
-    let plan = consent::obtain_for_parts(&plan, &mut parts::plans(&plan, part_ms), &survey)?;
+    let drawn = args.tested_plan(&request, &config, preview)?;
+    args.warn_of_single_fault(&drawn);
+    let plan = consent::obtain_for_parts(&drawn, parts_of, &survey)?;
     reject_bad_settings(&plan.started())?;
     plan.warn_of_aims();
     ending(parts::test(&plan, part_ms, &args.runs_dir))

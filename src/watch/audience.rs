@@ -13,6 +13,7 @@ use crate::{
         tui::Seen,
     },
 };
+use harness::OutputOptions;
 use histories::Outcome;
 use parking_lot::Mutex;
 use plan::Plan;
@@ -44,7 +45,7 @@ impl Watching {
     /// recording on.
     pub async fn begin(
         plan: &Plan,
-        (live, metrics): (Option<SocketAddr>, Option<SocketAddr>),
+        OutputOptions { live, metrics, .. }: OutputOptions,
         seen: Option<Seen>,
         progress: &Progress,
     ) -> Result<Self, Failure> {
@@ -89,7 +90,7 @@ impl Watching {
     }
 
     /// The page that is still there when the run is over. To be called outside of a runtime.
-    pub fn ended_page(self) -> EndedPage {
+    pub fn ended_page(&self) -> EndedPage {
         EndedPage::of(self.page.lock().take())
     }
 }

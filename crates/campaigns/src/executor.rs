@@ -8,13 +8,14 @@
 use crate::{
     CampaignError,
     attempts::{
-        Attempt, Attempts, RunResult,
+        Attempt, Attempts, PlannedRun, RunResult,
         held::{HeldCluster, Reuse},
     },
     known::{Confirmations, Unconfirmed},
     ledger::{Ledger, Policy, Record, Tolerated},
 };
 use findings::{Finding, known::Withdrawal};
+use harness::OutputOptions;
 use judge::Verdict;
 use parking_lot::Mutex;
 use plan::Plan;
@@ -80,7 +81,7 @@ pub(crate) enum Work {
     /// A plan, in a folder that it shares with others.
     Plan(Box<Plan>),
     /// A plan that has the folder to itself, as a command would.
-    PlanAsCommand(Box<Plan>),
+    PlanAsCommand(Box<Plan>, OutputOptions),
     /// The plan of the run or file at this path. Only a cluster on which it has passed is reused.
     Replay(Box<Plan>, PathBuf),
     /// A command of this program. The folder gets its `output.txt` and its link `latest`.
@@ -100,7 +101,7 @@ pub(crate) struct Executor<'a> {
 impl Work {
     fn plan(&self) -> Option<&Plan> {
         match self {
-            Self::Plan(plan) | Self::PlanAsCommand(plan) | Self::Replay(plan, _) => Some(plan),
+            Self::Plan(plan) | Self::PlanAsCommand(plan, _) | Self::Replay(plan, _) => Some(plan),
             Self::Command(_) => None,
         }
     }
@@ -140,7 +141,7 @@ impl<'a> Executor<'a> {
         let next = |job| {
             let (campaign, ledger) = &mut *lock();
             let mut task = campaign.next(job, ledger)?;
-            if let Some(Task { work: Work::Plan(plan) | Work::PlanAsCommand(plan), .. }) = &mut task
+            if let Some(Task { work: Work::Plan(plan) | Work::PlanAsCommand(plan, _), .. }) = &mut task
             {
                 plan.seen_bugs = ledger.known_bugs();
             }
@@ -219,21 +220,22 @@ impl<'a> Executor<'a> {
     ) -> Result<RunResult, CampaignError> {
         let Task { folder, time_max, .. } = task;
         let own_output = folder.join("output.txt");
-        let (plan, run, output) = match &task.work {
+        let run = match &task.work {
             Work::Command(arguments) => return self.command(arguments, task, own_output),
             Work::Plan(plan) => {
-                let run = RunDirectory::create_apart(folder, &plan.config.name)?;
-                (plan, run.clone(), run.output())
+                PlannedRun::new(plan, RunDirectory::create_apart(folder, &plan.config.name)?)
             }
             Work::Replay(plan, from) => {
                 let run = RunDirectory::create_derived(folder, &plan.config.name, from)?;
                 return self.attempts.repeat(held, Reuse::AfterPass, plan, run);
             }
-            Work::PlanAsCommand(plan) => {
-                (plan, RunDirectory::create(folder, &plan.config.name)?, own_output)
-            }
+            Work::PlanAsCommand(plan, options) => PlannedRun {
+                options: *options,
+                output_file: own_output,
+                ..PlannedRun::new(plan, RunDirectory::create(folder, &plan.config.name)?)
+            },
         };
-        self.attempts.execute(plan, Some(held), run, output, *time_max)
+        self.attempts.execute(PlannedRun { time_max: *time_max, ..run }, Some(held))
     }
 
     fn command<L>(

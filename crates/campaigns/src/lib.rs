@@ -26,7 +26,6 @@ mod merged_shards;
 pub mod next;
 pub mod nightly;
 pub mod old_secrets;
-mod own_history;
 pub mod parts;
 pub mod redacted_run;
 pub mod replay;

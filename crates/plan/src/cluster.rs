@@ -1,23 +1,24 @@
-//! The cluster that a plan needs: its configuration, with the settings that the tester adds.
+//! The cluster that a plan needs: its configuration, with the server settings that the tester adds.
 
 use crate::{
     Plan,
-    config::{ClusterShape, Config, Servers, TargetConfig},
+    config::{ClusterShape, Config, ServerSetting, Servers, TargetConfig},
     faults::clock_drift,
     kind,
     workload::change_feed,
 };
 
-/// Even a lone PD waits for up to one election interval before it serves.
-const PROMPT_PD: [&str; 2] = ["pd:tick-interval=20ms", "pd:election-interval=200ms"];
+/// Even a single PD waits for up to one election interval before it serves.
+const FAST_PD_ELECTION: [&str; 2] = ["pd:tick-interval=20ms", "pd:election-interval=200ms"];
 
-/// Settings with which TiKV removes old versions as soon as it has a new safe point. By default it
-/// waits for a compaction, which a short run never has. `--stress` draws its own.
-const PROMPT_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-threshold=0.9"];
+/// With these, TiKV removes old versions as soon as it has a new safe point. By default it waits for
+/// a compaction, which a short run never has.
+const EAGER_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-threshold=0.9"];
 
 impl Plan {
-    /// The configuration with which the cluster is started: with the plan's faults, `auto` becomes
-    /// a proxy or none, and a file system of the tester's or none.
+    /// Returns the configuration with which the cluster is started. The plan's faults decide
+    /// whether `auto` means a network proxy and a FUSE file system, and real servers get the
+    /// tester's settings.
     pub fn started(&self) -> Config {
         let mut config = self.config.clone();
         if !config.target.is_started_here() {
@@ -25,42 +26,18 @@ impl Plan {
         }
         self.equip(&mut config, self.traits().needs_proxy);
         if let TargetConfig::Binaries(binaries) = &mut config.target {
+            binaries.consistency_check = self.allows_consistency_check();
             for setting in &mut binaries.settings {
                 self.place_setting(setting);
             }
-            // The settings of a long-lived cluster must suit all of its rounds.
-            let hastens_feed = self.config.workload.change_feed && !self.is_round();
-            binaries.consistency_check = self.traits().runs_workload()
-                && self.config.liveness.idle_regions == 0
-                && (self.is_round() || config.workload.replicas_stay_identical());
-            // The bounds of liveness follow from PD's timers, and the user's may conflict with these.
-            let hastens_pd = !self.traits().allows_liveness
-                && config.cluster.pds == 1
-                && binaries.settings.iter().all(|it| it.servers() != Servers::Pd);
-            let own: Vec<&str> = (self.traits().settings)(&self.config)
-                .into_iter()
-                .chain(PROMPT_PD.into_iter().filter(|_| hastens_pd))
-                .chain(self.is_round().then_some(kind::admin::OWN_FILE))
-                .chain(self.read_path_settings())
-                .chain(self.liveness_settings())
-                .chain(hastens_feed.then_some(change_feed::SETTING))
-                .collect();
-            binaries.settings.splice(0..0, own.iter().filter_map(|it| it.parse().ok()));
-            binaries.settings.splice(0..0, self.standard_settings());
-            if self.skews_clocks() {
-                binaries.settings.splice(0..0, clock_drift::lease_setting(&self.config));
-            }
-            // Only compactions remove raw versions, and the run forces those.
-            let is_transactional = config.workload.name.is_transactional();
-            if config.workload.transactions.gc && is_transactional && binaries.stress.is_none() {
-                // They come first, so that the user's settings win.
-                binaries.settings.splice(0..0, PROMPT_GC.iter().filter_map(|it| it.parse().ok()));
-            }
+            // The last setting of a key wins, so the user's come after the tester's.
+            let built_in = self.built_in_settings(binaries.stress.is_some());
+            binaries.settings.splice(0..0, built_in);
         }
         config
     }
 
-    /// The cluster that a run of the plan needs. Plans that need equal ones can share it.
+    /// Returns the cluster that a run of the plan needs. Plans that need equal ones can share it.
     pub fn cluster_needed(&self) -> (TargetConfig, ClusterShape) {
         let Config { mut target, cluster, .. } = self.started();
         // Each run sets and removes its own failpoints.
@@ -69,5 +46,98 @@ impl Plan {
         }
         // Each run splits its own keys.
         (target, ClusterShape { regions: 1, ..cluster })
+    }
+
+    /// Returns true if TiKV's own consistency check may be switched on.
+    fn allows_consistency_check(&self) -> bool {
+        // All rounds on a long-lived cluster have the same settings, whatever their workloads.
+        let suits_workload = self.is_round() || self.config.workload.replicas_stay_identical();
+        self.traits().runs_workload() && self.config.liveness.idle_regions == 0 && suits_workload
+    }
+
+    /// Returns the server settings that the tester adds, in the order in which they are applied.
+    fn built_in_settings(&self, has_stress: bool) -> Vec<ServerSetting> {
+        let workload = &self.config.workload;
+        let mut settings = Vec::new();
+        // Only compactions remove raw versions, and the run forces those. `--stress` draws its own
+        // GC settings.
+        if workload.transactions.gc && workload.name.is_transactional() && !has_stress {
+            settings.extend(EAGER_GC.map(ServerSetting::built_in));
+        }
+        if self.skews_clocks() {
+            settings.extend(clock_drift::lease_setting(&self.config));
+        }
+        settings.extend(self.standard_settings());
+
+        let mut lines = (self.traits().settings)(&self.config);
+        if self.allows_fast_pd_election() {
+            lines.extend(FAST_PD_ELECTION);
+        }
+        if self.is_round() {
+            lines.push(kind::admin::OWN_FILE);
+        }
+        lines.extend(self.read_path_settings());
+        lines.extend(self.liveness_settings());
+        // A round cannot have this, because it shares its cluster with rounds without a change feed.
+        if workload.change_feed && !self.is_round() {
+            lines.push(change_feed::SETTING);
+        }
+        settings.extend(lines.into_iter().map(ServerSetting::built_in));
+        settings
+    }
+
+    /// Liveness bounds are computed from PD's timers, and the user's own PD settings could conflict
+    /// with shorter ones.
+    fn allows_fast_pd_election(&self) -> bool {
+        let user_settings = self.config.target.settings();
+        let configures_pd = user_settings.iter().any(|setting| setting.servers() == Servers::Pd);
+        !self.traits().allows_liveness && self.config.cluster.pds == 1 && !configures_pd
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Request, config::WorkloadName, fixtures};
+    use proto::read_paths::ReadPath;
+
+    fn on_binaries(user_settings: &[&str]) -> Config {
+        Config { target: fixtures::binaries(user_settings, None), ..Config::default() }
+    }
+
+    fn settings_of(plan: &Plan) -> Vec<String> {
+        plan.started().target.settings().iter().map(ToString::to_string).collect()
+    }
+
+    #[test]
+    #[should_panic(expected = "gc.ratio-threshold:0.9")]
+    fn a_malformed_built_in_setting_is_not_dropped() {
+        ServerSetting::built_in("gc.ratio-threshold:0.9");
+    }
+
+    #[test]
+    fn the_settings_of_every_kind_of_run_are_well_formed() {
+        for traits in kind::ALL {
+            let plan = Plan { kind: (traits.requested)(), ..Plan::blank(on_binaries(&[])) };
+            assert!(settings_of(&plan).len() >= (traits.settings)(&plan.config).len());
+        }
+        let request = Request::default();
+        let config = request.config(on_binaries(&[])).expect("a configuration");
+        let standard_test = request.plan(config).expect("a plan");
+        assert!(settings_of(&standard_test).contains(&"raftstore.inspect-interval=1s".into()));
+    }
+
+    #[test]
+    fn the_users_settings_come_after_those_of_the_options() {
+        let mut plan = Plan::blank(on_binaries(&["gc.ratio-threshold=2.0"]));
+        plan.config.liveness.idle_regions = 1;
+        let workload = &mut plan.config.workload;
+        workload.name = WorkloadName::Bank;
+        workload.transactions.gc = true;
+        workload.change_feed = true;
+        workload.read_paths.insert(ReadPath::MemoryEngine);
+        let settings = settings_of(&plan);
+        assert_eq!(settings[..2], EAGER_GC);
+        assert_eq!(settings[settings.len() - 2..], [change_feed::SETTING, "gc.ratio-threshold=2.0"]);
     }
 }

@@ -27,7 +27,7 @@ pub mod workload;
 
 pub use config::stress;
 pub use error::PlanError;
-pub use execution::{Execution, Unstored};
+pub use execution::{Execution, PlanSource, Unstored};
 pub use faults::{
     can_suffer, fits_clients, fits_clients_or_is_named, fits_cluster, names_disk_faults,
     names_fault_requiring,

@@ -45,25 +45,15 @@ pub fn print_summary(judged: &Verdict, around: &RunContext, output: Output) {
 /// Tells what a run was judged to be, and returns the verdict. `troubles` are the target's own,
 /// `repeat` is the command that repeats the run. The verdict is printed before any file is
 /// written, and is returned even if a file beside it cannot be written.
-pub fn conclude_with(
-    run: &RunDirectory,
-    judged: Result<Verdict, JudgeError>,
-    troubles: &[String],
-    repeat: &str,
-    output: Output,
-) -> Result<RunVerdict, ReportError> {
-    conclude_paged(run, judged, troubles, repeat, output, true)
-}
-
-/// The same, but writes `report.html` for a checked history only if `has_page`.
-pub fn conclude_paged(
+/// A checked history gets its `report.html` only if `has_page`.
+pub fn conclude(
     run: &RunDirectory,
     judged: Result<Verdict, JudgeError>,
     troubles: &[String],
     repeat: &str,
     output: Output,
     has_page: bool,
-) -> Result<RunVerdict, ReportError> {
+) -> Result<Verdict, ReportError> {
     let mut judged = match judged {
         Ok(judged) => judged,
         Err(failure) => {
@@ -100,7 +90,7 @@ pub fn conclude_paged(
     match (judged.result(), troubles.first()) {
         // A target that was in trouble of its own did not just keep its promises.
         (RunVerdict::Valid, Some(trouble)) => Err(ReportError::TargetTrouble(trouble.clone())),
-        (verdict, _) => Ok(verdict),
+        _ => Ok(judged),
     }
 }
 
@@ -127,16 +117,17 @@ mod tests {
         for taken in [run.verdict(), run.html(), counterexample] {
             std::fs::create_dir_all(taken.join("in-the-way")).expect("made");
         }
-        let verdict = conclude_with(
+        let verdict = conclude(
             &run,
             judge::check_recorded(&run, &judging),
             &["a trouble".into()],
             "",
             Output::default(),
+            true,
         );
-        assert_eq!(verdict.expect("a verdict"), RunVerdict::Invalid);
+        assert_eq!(verdict.expect("a verdict").result(), RunVerdict::Invalid);
         std::fs::remove_dir_all(run.verdict()).expect("removed");
-        conclude_with(&run, judge::check_recorded(&run, &judging), &[], "", Output::default())
+        conclude(&run, judge::check_recorded(&run, &judging), &[], "", Output::default(), true)
             .expect("a verdict");
         assert!(Verdict::read(&run).expect("readable").is_some());
     }
@@ -149,7 +140,7 @@ mod tests {
         let concluded = |history: String| {
             std::fs::write(run.history(), history).expect("written");
             let judged = judge::check_history(&run.history(), &Judging::default());
-            conclude_with(&run, judged, &[], "", Output::default())
+            conclude(&run, judged, &[], "", Output::default(), true)
         };
         let refused = concluded(format!("{header}{{\"index\":7}}\n")).expect_err("refused");
         assert!(matches!(refused, ReportError::Judge(JudgeError::MalformedHistory(_))));

@@ -9,7 +9,7 @@ pub mod html;
 pub mod pages;
 mod terminal;
 
-pub use conclusion::{Output, conclude_paged, conclude_with, print_summary};
+pub use conclusion::{Output, conclude, print_summary};
 pub use error::ReportError;
 pub use terminal::{
     context::RunContext,

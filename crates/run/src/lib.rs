@@ -1,4 +1,4 @@
-//! One run, from the plan to the history. Start at [`Run::run`].
+//! One run, from the plan to the history. Start at [`Runner`].
 //!
 //! In: a plan, the run's directory, and the listeners. Out: the history, and the target's own
 //! troubles. It knows no overall verdict, no report, no page and no flag.
@@ -34,7 +34,7 @@ mod testbeds;
 mod workers;
 
 pub use error::RunError;
-pub use runner::{Purpose, Run, RunTarget};
+pub use runner::{Cluster, FittedPlan, Purpose, Runner};
 
 /// Size in MiB at which a history segment is compressed and the next begun, unless the user sets
 /// it.

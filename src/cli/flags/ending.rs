@@ -1,7 +1,6 @@
 //! The flags of the output at the end, which all commands that judge one run share.
 
 use clap::Args;
-use plan::Execution;
 
 /// The flags.
 #[derive(Debug, Clone, Copy, Args)]
@@ -19,12 +18,4 @@ pub struct EndingArgs {
     #[arg(long)]
     #[arg(hide_short_help = true)]
     pub per_key: bool,
-}
-
-impl EndingArgs {
-    /// Puts the choice into an execution.
-    pub fn apply(self, execution: &mut Execution) {
-        let Self { details, json, per_key } = self;
-        (execution.details, execution.json, execution.per_key) = (details, json, per_key);
-    }
 }

@@ -2,7 +2,7 @@
 
 use crate::{cli::EndingArgs, failure::Failure, watch::live};
 use clap::Args;
-use plan::Execution;
+use harness::OutputOptions;
 use report::pages::serving;
 use std::{io::IsTerminal, net::SocketAddr};
 
@@ -23,25 +23,24 @@ pub struct WatchingArgs {
 }
 
 impl WatchingArgs {
-    /// Returns an execution with these watchers and this output.
-    pub fn execution(&self, ending: EndingArgs) -> Execution {
-        let (Self { live, metrics, tui }, mut execution) = (self, Execution::default());
-        (execution.live, execution.metrics, execution.tui) = (*live, *metrics, *tui);
-        ending.apply(&mut execution);
-        execution
+    /// Returns the options of a run with these watchers and this summary.
+    pub fn output_options(&self, ending: EndingArgs) -> OutputOptions {
+        let Self { live, metrics, tui } = *self;
+        let EndingArgs { details, json, per_key } = ending;
+        OutputOptions { details, json, per_key, live, metrics, tui, ..OutputOptions::default() }
     }
 }
 
 /// Rejects watchers that are impossible, before anything starts.
-pub fn check(execution: &Execution) -> Result<(), Failure> {
-    if let Some(addr) = execution.live {
+pub fn check(options: &OutputOptions) -> Result<(), Failure> {
+    if let Some(addr) = options.live {
         live::refuse_others(addr)?;
         serving::refuse_blocked("the live page", addr.port())?;
     }
-    if let Some(addr) = execution.metrics {
+    if let Some(addr) = options.metrics {
         serving::refuse_blocked("the metrics", addr.port())?;
     }
-    if execution.tui && !std::io::stderr().is_terminal() {
+    if options.tui && !std::io::stderr().is_terminal() {
         return Err(Failure::usage(
             "--tui needs stderr to be a terminal: omit --tui, or use --live",
         ));

@@ -2,19 +2,20 @@
 //! directories already have.
 
 use crate::{
-    cli::InternalRunArgs,
-    commands::test::{self, Requester},
+    cli::{InternalRunArgs, flags::watching},
+    commands::foreground,
     failure::{Exit, Failure},
 };
-use plan::Plan;
 use run_directory::RunDirectory;
 
 /// Executes the plan in its directory. The command that started this one has already confirmed the
 /// faults with the user, and counts the run.
 pub fn command(args: &InternalRunArgs) -> Result<Exit, Failure> {
     let run = RunDirectory::at(args.directory.clone());
-    let plan = Plan::read_whole(&run.plan(), args.unstored.clone().unwrap_or_default())?;
-    test::run(plan, Requester::Campaign(&run))
+    let handover = args.unstored.clone().unwrap_or_default();
+    let plan = handover.plan_in(&run)?;
+    watching::check(&handover.options)?;
+    foreground::run(&plan, handover.options, &run, None)
 }
 
 /// Executes the plans of the directories that standard input names, on a cluster that is kept.

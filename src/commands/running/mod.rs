@@ -4,5 +4,5 @@ pub mod in_pod;
 pub mod internal_client;
 pub mod internal_run;
 pub mod monitor;
+pub mod recording_cost;
 pub mod repeat;
-pub mod run_steps;

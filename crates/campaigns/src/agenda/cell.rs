@@ -1,6 +1,7 @@
 //! [`Cell`], a plan with its name, and the [`Choice`] of the next among many.
 
 use crate::executor::Work;
+use harness::OutputOptions;
 use plan::Plan;
 use std::collections::BTreeMap;
 use targets::preflight::survey::surveyed;
@@ -16,6 +17,8 @@ pub struct Cell {
     pub seed: u64,
     /// The plan that the arguments give.
     pub plan: Plan,
+    /// The options of the run's output that the arguments or the target give.
+    pub options: OutputOptions,
     /// The time that clients and faults run side by side, milliseconds.
     pub time_ms: u64,
     /// The cell's index on each axis.
@@ -48,7 +51,7 @@ impl Cell {
             config => self.plan.redrawn(config).ok(),
         };
         match if self.is_probe() { Some(self.plan.clone()) } else { fitted() } {
-            Some(plan) => Work::PlanAsCommand(Box::new(plan)),
+            Some(plan) => Work::PlanAsCommand(Box::new(plan), self.options),
             // `test` prints the reason, and exits with its code.
             None => Work::Command(self.arguments.clone()),
         }

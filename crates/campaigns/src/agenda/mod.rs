@@ -141,7 +141,7 @@ impl Agenda {
     /// Plans for this many jobs. Returns the reason why there can be only one, if there is any.
     pub fn set_jobs(&mut self, jobs: usize) -> Option<&'static str> {
         let first = self.first.iter().chain(self.rounds.planned()).map(|it| &it.cell);
-        let reason = first.chain(self.choice.waiting()).find_map(|it| why_alone(&it.plan));
+        let reason = first.chain(self.choice.waiting()).find_map(why_alone);
         self.jobs = if reason.is_some() { 1 } else { jobs.max(1) };
         reason
     }
@@ -349,7 +349,8 @@ impl Test {
     pub(crate) fn of_plan(label: String, step: Step, plan: Plan) -> Self {
         let (seed, time_ms) = (plan.config.seed, plan.config.time_ms);
         let (arguments, place) = (Vec::new(), Vec::new());
-        Self { step, cell: Cell { label, arguments, seed, plan, time_ms, place } }
+        let options = harness::OutputOptions::default();
+        Self { step, cell: Cell { label, arguments, seed, plan, options, time_ms, place } }
     }
 
     #[cfg(test)]
@@ -364,15 +365,15 @@ impl Test {
     }
 }
 
-/// Returns the reason why a plan cannot run alongside others like it.
-fn why_alone(plan: &Plan) -> Option<&'static str> {
+/// Returns the reason why a cell cannot run alongside others like it.
+fn why_alone(Cell { plan, options, .. }: &Cell) -> Option<&'static str> {
     let target = plan.config.target.capabilities();
     if target.shared {
         Some("an attached cluster takes one run at a time")
     } else if !target.own_processes && !target.virtual_time {
         Some("playgrounds would compete for their ports")
     } else {
-        let has_port = plan.config.cluster.pd_port != 0 || plan.execution.is_watched();
+        let has_port = plan.config.cluster.pd_port != 0 || options.is_watched();
         has_port.then_some("runs with --pd-port, --live or --metrics would compete for a port")
     }
 }

@@ -1,20 +1,21 @@
-//! Executes plans repeatedly: the common part of all campaigns.
+//! Runs plans repeatedly: the common part of all campaigns.
 //!
-//! In: a plan in a run directory. Out: its judgement, or the reason why there is
-//! none. A plan for a simulated cluster is executed in this process. Every other plan gets a
-//! process of its own (`children`), so that a run that hangs or crashes is one bad attempt and not
-//! the end. The callers choose the plans and draw the conclusions.
+//! In: a plan and a run directory. Out: its verdict, or the reason why there is none. A simulation
+//! runs in this process. Every other plan runs in a subprocess, either its own (`children`) or one
+//! that keeps its cluster (`held`), so that a hang or a crash costs only one attempt. The callers
+//! choose the plans and draw the conclusions.
 
 pub mod children;
 pub mod held;
-mod options;
 mod other_build;
 mod other_settings;
+mod planned_run;
 mod repetition;
 pub(crate) mod sought;
 mod streak;
 
-pub use options::RunOptions;
+pub use planned_run::Handover;
+pub(crate) use planned_run::{PlannedRun, time_max};
 pub(crate) use other_build::on_build;
 pub(crate) use other_settings::OtherSettings;
 pub(crate) use sought::Sought;
@@ -24,13 +25,13 @@ use crate::CampaignError;
 use checker::Validity;
 use children::{ChildEnd, Children};
 use findings::{Failure, Finding, Gap};
+use harness::{Checks, HarnessError, Unreported};
 use held::HeldCluster;
 use judge::Verdict;
 use plan::Plan;
 use run::{
-    RunError,
+    Cluster, RunError,
     interrupt::{Interrupt, SignalListener, Urgency},
-    simulate,
 };
 use run_directory::{RunDirectory, write_whole};
 use std::{
@@ -38,10 +39,6 @@ use std::{
     time::Duration,
 };
 use targets::undo::heal;
-
-/// The time that a run may take beyond its plan's: start, load, healing, counting, judging; on a
-/// busy machine.
-const OVERHEAD_MAX: Duration = Duration::from_mins(5);
 
 /// Executes plans.
 #[derive(Debug)]
@@ -70,11 +67,6 @@ pub(crate) struct RunResult {
     pub ended: Option<ChildEnd>,
     /// The file with that process's output.
     pub output: PathBuf,
-}
-
-/// Returns the time after which the run of a plan is asked to end.
-pub(crate) fn time_max(plan: &Plan) -> Duration {
-    Duration::from_millis(plan.config.time_ms) + OVERHEAD_MAX
 }
 
 impl Attempts {
@@ -108,69 +100,67 @@ impl Attempts {
     /// Executes a plan in a new run directory, and leaves `latest` at another run. After an
     /// interrupt, the attempt covers the run until then.
     pub(crate) fn run_apart(&self, plan: &Plan, runs_dir: &Path) -> Result<Attempt, CampaignError> {
-        self.make_in(RunDirectory::create_apart(runs_dir, &plan.config.name)?, plan, None)
-    }
-
-    pub(crate) fn make_in(
-        &self,
-        run: RunDirectory,
-        plan: &Plan,
-        held: Option<&mut HeldCluster>,
-    ) -> Result<Attempt, CampaignError> {
-        let output = run.output();
-        Ok(self.execute(plan, held, run, output, time_max(plan))?.attempt)
+        let directory = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
+        Ok(self.execute(PlannedRun::new(plan, directory), None)?.attempt)
     }
 
     /// Simulates a plan, or runs it on the held cluster if it can share one, or in a process of its own.
     pub(crate) fn execute(
         &self,
-        plan: &Plan,
+        run: PlannedRun<'_>,
         held: Option<&mut HeldCluster>,
-        run: RunDirectory,
-        output: PathBuf,
-        time_max: Duration,
     ) -> Result<RunResult, CampaignError> {
-        let target = &plan.config.target;
-        if target.capabilities().virtual_time {
-            write_whole(&run.plan(), &plan.to_json()?)?;
-            return Ok(RunResult { attempt: self.simulate(plan, run)?, ended: None, output });
+        let config = &run.plan.config;
+        if config.target.capabilities().virtual_time {
+            let attempt = self.simulate(run.plan, run.directory)?;
+            return Ok(RunResult { attempt, ended: None, output: run.output_file });
         }
         // The attempt before this one may have been killed.
-        heal::on_cluster_of(target)?;
+        heal::on_cluster_of(&config.target)?;
         heal::before_a_run()?;
-        targets::process::programs::hold(&plan.config)?;
+        targets::process::programs::hold(config)?;
         // The process that holds a cluster serves no pages.
-        let held = held.filter(|_| target.is_ours() && !plan.execution.is_watched());
-        let ended = if let Some(held) = held {
-            let request = held.prepare(plan, &run, output.clone())?;
-            held.execute(&self.children, &request, time_max)?
-        } else {
-            write_whole(&run.plan(), &plan.to_json()?)?;
-            let unstored = format!("--unstored={}", serde_json::to_string(&plan.unstored())?);
-            let arguments = ["internal-run".to_owned(), run.path().display().to_string(), unstored];
-            let ended = self.children.run(&arguments, &output, time_max)?;
-            // The process may have been killed, and the next attempt may be on another cluster.
-            heal::on_cluster_of(target)?;
-            ended
+        let can_share_cluster = config.target.is_ours() && !run.options.is_watched();
+        let ended = match held {
+            Some(held) if can_share_cluster => held.execute(&self.children, &run)?,
+            _ => self.run_in_own_process(&run)?,
         };
-        Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
+        let attempt = Attempt::read(run.directory, &run.output_file);
+        Ok(RunResult { attempt, ended, output: run.output_file })
+    }
+
+    fn run_in_own_process(&self, run: &PlannedRun<'_>) -> Result<Option<ChildEnd>, CampaignError> {
+        write_whole(&run.directory.plan(), &run.plan.to_json()?)?;
+        let handover = Handover { unstored: run.plan.unstored(), options: run.options };
+        let arguments = [
+            "internal-run".to_owned(),
+            run.directory.path().display().to_string(),
+            format!("--unstored={}", serde_json::to_string(&handover)?),
+        ];
+        let ended = self.children.run(&arguments, &run.output_file, run.time_max)?;
+        // The process may have been killed, and the next attempt may be on another cluster.
+        heal::on_cluster_of(&run.plan.config.target)?;
+        Ok(ended)
     }
 
     fn simulate(&self, plan: &Plan, run: RunDirectory) -> Result<Attempt, CampaignError> {
-        match simulate::record(plan, &run, &self.interrupt) {
-            Ok(troubles) => {
-                let judged = Ok(crate::own_history::assess(&run)?);
-                Ok(Attempt { run, judged, troubles })
+        write_whole(&run.plan(), &plan.to_json()?)?;
+        let (fitted, cluster) = Cluster::simulated(plan, &run, &self.interrupt);
+        match harness::run(&fitted, cluster, Checks::HistoryOnly, &mut Unreported) {
+            Ok(outcome) => {
+                Ok(Attempt { run, judged: Ok(outcome.verdict), troubles: outcome.troubles })
             }
             // The cluster or the disk failed, which the next attempt may be spared.
-            Err(
+            Err(HarnessError::Record(
                 error @ (RunError::UnderTest(_)
                 | RunError::Clients(_)
                 | RunError::Loading(_)
                 | RunError::NoRecorder(_)
                 | RunError::Recording(_)),
-            ) => Ok(Attempt { run, judged: Err(error.to_string()), troubles: Vec::new() }),
-            Err(error) => Err(error.into()),
+            )) => Ok(Attempt { run, judged: Err(error.to_string()), troubles: Vec::new() }),
+            Err(HarnessError::Record(error)) => Err(error.into()),
+            Err(HarnessError::Check(error)) => Err(error.into()),
+            Err(HarnessError::Report(error)) => Err(error.into()),
         }
     }
 }

@@ -4,9 +4,8 @@
 //! [`super::Sought`] lets each end at its failure, and skip the checks that cannot show it.
 
 use super::{
-    Attempt, Attempts, RunResult,
+    Attempt, Attempts, PlannedRun, RunResult,
     held::{HeldCluster, Reuse},
-    time_max,
 };
 use crate::{
     CampaignError,
@@ -27,23 +26,21 @@ impl Attempts {
         run: RunDirectory,
     ) -> Result<RunResult, CampaignError> {
         held.choose(plan, reuse);
-        let output = run.output();
-        self.execute(plan, Some(held), run, output, time_max(plan))
+        self.execute(PlannedRun::new(plan, run), Some(held))
     }
 
-    /// Runs earlier rounds on a new cluster, and then `last` in the directory `run`. `review` gets
+    /// Runs earlier rounds on a new cluster, and then `last`. `review` gets
     /// the number and the attempt of each earlier round, and keeps or removes its files.
     pub(crate) fn repeat_after(
         &self,
         earlier: &EarlierRounds,
-        last: &Plan,
-        run: RunDirectory,
+        last: PlannedRun<'_>,
         runs_dir: &Path,
         mut review: impl FnMut(u16, Attempt),
     ) -> Result<Attempt, CampaignError> {
         let (mut held, mut cluster) = (HeldCluster::default(), None);
-        let mut execute = |files, plan: &Plan| {
-            let attempt = self.make_in(files, plan, Some(&mut held))?;
+        let mut execute = |run: PlannedRun<'_>| {
+            let attempt = self.execute(run, Some(&mut held))?.attempt;
             if let Some(own) = ClusterFile::read(&attempt.run.cluster()).map(|it| it.pd.data_dir)
                 && cluster.replace(own.clone()).is_some_and(|it| it != own)
             {
@@ -53,9 +50,9 @@ impl Attempts {
             }
             Ok::<_, CampaignError>(attempt)
         };
-        for EarlierRound { number, plan } in earlier.before(last)? {
+        for EarlierRound { number, plan } in earlier.before(last.plan)? {
             let files = RunDirectory::create_apart(runs_dir, &plan.config.name)?;
-            let attempt = execute(files, &plan)?;
+            let attempt = execute(PlannedRun::new(&plan, files))?;
             let obstacle = match &attempt.judged {
                 _ if self.are_interrupted() => Some("was interrupted".to_owned()),
                 Err(reason) => Some(format!("has no verdict: {reason}")),
@@ -64,9 +61,9 @@ impl Attempts {
             review(number, attempt);
             if let Some(obstacle) = obstacle {
                 let judged = Err(format!("earlier round {number} {obstacle}"));
-                return Ok(Attempt { run, judged, troubles: Vec::new() });
+                return Ok(Attempt { run: last.directory, judged, troubles: Vec::new() });
             }
         }
-        execute(run, last)
+        execute(last)
     }
 }

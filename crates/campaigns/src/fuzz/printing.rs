@@ -11,8 +11,8 @@ use crate::{
     ledger::{Ledger, Record, RunOutcome, Tally},
 };
 use checker::Validity;
-use judge::{Judging, Verdict};
-use report::{Form, Output, RunContext, conclude_with};
+use judge::Verdict;
+use report::{Form, Output, RunContext};
 use run_directory::shown;
 use std::{collections::BTreeMap, time::Duration};
 use text::words::{counted, wrapped};
@@ -119,13 +119,7 @@ pub fn failure(
     let (Candidate { label, seed, plan }, run) = (candidate, &attempt.run);
     if plan.config.target.capabilities().virtual_time {
         let repeat = plan.repeated_by(&run.plan())?;
-        conclude_with(
-            run,
-            judge::check_recorded(run, &Judging::default()),
-            &attempt.troubles,
-            &repeat,
-            Output::default(),
-        )?;
+        harness::report_later(run, &attempt.troubles, repeat)?;
     } else if let Ok(judgement) = &attempt.judged {
         let repeat = format!("jepsen-tikv replay {} --times 10", plan.named_again(run.path()));
         let around =

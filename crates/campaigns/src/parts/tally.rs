@@ -5,9 +5,9 @@
 
 use crate::CampaignError;
 use checker::Validity;
-use judge::{Judging, KeysListed, RunVerdict, Verdict, merge::parts::Merged};
+use judge::{KeysListed, RunVerdict, Verdict, merge::parts::Merged};
 use plan::Plan;
-use report::{Output, ReportError, RunContext, conclude_with, html};
+use report::{Output, ReportError, RunContext, html};
 use run_directory::{RunDirectory, shown, shown_path};
 use serde::Serialize;
 use text::{complain, shell::shell_word};
@@ -121,13 +121,7 @@ impl Tally {
             let words = Plan::read(&part.plan())
                 .map_or_else(|_| shell_word(&folder), |plan| plan.named_again(folder.as_ref()));
             let repeat = format!("jepsen-tikv replay {words}");
-            let verdict = conclude_with(
-                &part,
-                judge::check_recorded(&part, &Judging::default()),
-                &troubles,
-                &repeat,
-                Output::default(),
-            );
+            let verdict = harness::report_later(&part, &troubles, repeat);
             write(&mut merged);
             complain(crate::bug_report::write(&part));
             crate::next::Next::after(&part).print();

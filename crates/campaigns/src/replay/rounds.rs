@@ -6,7 +6,7 @@
 use super::{Likeness, failure_of, note_other_failure, print_next};
 use crate::{
     CampaignError,
-    attempts::{Attempt, Attempts, RunOptions, Streak},
+    attempts::{Attempt, Attempts, PlannedRun, Streak},
     bug_report::{self, SMALLEST_PLAN},
     coverage,
     earlier_rounds::{self, EarlierRounds},
@@ -15,6 +15,7 @@ use crate::{
 };
 use checker::Validity;
 use findings::Failure;
+use harness::OutputOptions;
 use judge::{KeysListed, RunVerdict};
 use plan::Plan;
 use report::RunContext;
@@ -28,6 +29,7 @@ use targets::{
 
 struct Replay<'a> {
     plan: &'a Plan,
+    options: OutputOptions,
     from: &'a Path,
     runs_dir: &'a Path,
     attempts: Attempts,
@@ -49,13 +51,14 @@ enum Relevance {
 /// rounds runs that often and gets a failure rate.
 pub fn after_rounds(
     plan: &Plan,
+    options: OutputOptions,
     survey: &Survey,
     earlier: &EarlierRounds,
     from: &Path,
     times: Option<u32>,
     runs_dir: &Path,
 ) -> Result<RunVerdict, CampaignError> {
-    if plan.execution.json {
+    if options.json {
         text::results_to_stderr();
     }
     let plan = &consent::obtain(plan, survey)?;
@@ -65,7 +68,7 @@ pub fn after_rounds(
     let from = std::fs::canonicalize(from).map_err(CampaignError::Io)?;
     let from = earlier_rounds::run_of(&from);
     let (attempts, original, ledger) = (Attempts::new()?, failure_of(from), Ledger::default());
-    let mut replay = Replay { plan, from, runs_dir, attempts, original, ledger, foremost: None };
+    let mut replay = Replay { plan, options, from, runs_dir, attempts, original, ledger, foremost: None };
     // The archive of a reproducer is a run of its own smallest plan.
     let read = |file: &str| Plan::read(&from.join(file)).ok();
     let is_shrunk = from.ends_with(SMALLEST_PLAN)
@@ -164,7 +167,8 @@ impl Replay<'_> {
                 earlier.discard();
             }
         };
-        let attempt = self.attempts.repeat_after(rounds, self.plan, run, self.runs_dir, review)?;
+        let last = PlannedRun { options: self.options, ..PlannedRun::new(self.plan, run) };
+        let attempt = self.attempts.repeat_after(rounds, last, self.runs_dir, review)?;
         for earlier in failed {
             self.record(earlier, None);
         }
@@ -191,7 +195,7 @@ impl Replay<'_> {
 
     /// Ends as the replay of any other run does.
     fn summarize(&self, attempt: Attempt, is_shrunk: bool) -> Result<RunVerdict, CampaignError> {
-        let (run, output) = (&attempt.run, RunOptions::of(self.plan).output);
+        let (run, output) = (&attempt.run, self.options.summary(self.plan));
         let judged = &mut attempt.judged.map_err(CampaignError::NotCarriedOut)?;
         self.original.iter().for_each(|it| note_other_failure(it, run));
         if output.json {

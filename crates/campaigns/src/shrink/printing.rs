@@ -18,9 +18,8 @@ use crate::{
     next::Next,
     replay::runs,
 };
-use judge::Judging;
 use plan::Plan;
-use report::{Form, Output, RunContext, conclude_with};
+use report::{Form, Output, RunContext};
 use run_directory::{shown, shown_path};
 use std::path::Path;
 use text::words::counted;
@@ -70,8 +69,7 @@ pub fn result(search: Search<'_>, original: &Path, end: &str) -> Result<(), Camp
     if let Some(Attempt { run, judged: Ok(judged), troubles }) = &evidence {
         let repeat = format!("jepsen-tikv {replay}");
         if target.virtual_time {
-            let judged = judge::check_recorded(run, &Judging::default());
-            conclude_with(run, judged, troubles, &repeat, Output::default())?;
+            harness::report_later(run, troubles, repeat)?;
         } else {
             let report = run.html().is_file().then(|| shown_path(&run.html()));
             let repeat = Some(repeat);

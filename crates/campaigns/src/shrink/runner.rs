@@ -154,7 +154,8 @@ impl Runner {
                 observe(&earlier);
                 earlier.discard();
             };
-            self.attempts.repeat_after(&self.earlier, plan, run.clone(), &self.runs_dir, discard)
+            let last = crate::attempts::PlannedRun::new(plan, run.clone());
+            self.attempts.repeat_after(&self.earlier, last, &self.runs_dir, discard)
         };
         if let Ok(attempt) = &attempt {
             observe(attempt);

@@ -111,6 +111,14 @@ impl ServerSetting {
         Ok(Self { servers, key: key.to_owned(), value: value.to_string() })
     }
 
+    /// Parses one of the tester's own settings.
+    ///
+    /// # Panics
+    /// If it is malformed, because a run without it would not test what its plan says.
+    pub(crate) fn built_in(text: &str) -> Self {
+        text.parse().unwrap_or_else(|error| panic!("the built-in setting {text} is wrong: {error}"))
+    }
+
     /// Returns the dotted key and the value of each setting in a file, unchecked.
     pub fn entries(file: &Table) -> Vec<(String, &Value)> {
         leaves("", file)

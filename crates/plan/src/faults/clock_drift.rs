@@ -102,7 +102,7 @@ pub(crate) fn lease_setting(config: &Config) -> Option<ServerSetting> {
     if value(config, Servers::Stores, LEASE).is_some() {
         return None;
     }
-    format!("{LEASE}={}ms", shortened_lease_ms(config)).parse().ok()
+    Some(ServerSetting::built_in(&format!("{LEASE}={}ms", shortened_lease_ms(config))))
 }
 
 fn shortened_lease_ms(config: &Config) -> u64 {

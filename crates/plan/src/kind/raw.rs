@@ -109,7 +109,7 @@ impl Plan {
         let mut config = self.started();
         set_format(&mut config.cluster, setup.format);
         if let Some(settings) = config.target.settings_mut() {
-            settings.splice(0..0, setup.lines().filter_map(|it| it.parse().ok()));
+            settings.splice(0..0, setup.lines().map(crate::config::ServerSetting::built_in));
         }
         config
     }

@@ -125,8 +125,8 @@ impl Plan {
         // TiKV requires this gap to be below the log's limit.
         let short_logs = even.filter(|_| !is_given("raftstore.merge-max-log-gap"));
         let all = FRUGAL.map(String::from).into_iter().chain(short_logs);
-        all.filter_map(|it| it.parse().ok())
-            .filter(|it: &ServerSetting| !is_given(it.key()))
+        all.map(|line| ServerSetting::built_in(&line))
+            .filter(|setting| !is_given(setting.key()))
             .collect()
     }
 

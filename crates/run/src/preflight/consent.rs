@@ -3,8 +3,8 @@
 //! In: a plan and a survey. Out: the lines of its announcement on stdout, and the plan with what
 //! the user agreed to, by a flag or at the terminal. The tester's own clusters need no consent.
 
-use super::{announcement::Announcement, risk::Risk};
-use crate::interrupt::protect_cluster_of;
+use super::{announcement::Announcement, pace, risk::Risk};
+use crate::{RunError, interrupt::protect_cluster_of};
 use nemesis::Limits;
 use plan::{Plan, PlanError, config::TargetConfig};
 use std::io::{BufRead, IsTerminal};
@@ -12,24 +12,27 @@ use targets::{UnderTestError, preflight::survey::Survey};
 
 /// Announces a plan's changes and risks, and asks for confirmation if needed. Returns the plan with
 /// the accepted risks and the announced limits, which its runs then enforce.
-pub fn obtain(plan: &Plan, survey: &Survey) -> Result<Plan, UnderTestError> {
-    obtain_for_parts(plan, &mut std::iter::once(Ok(plan.clone())), survey)
+///
+/// The user must see the faults as they will be, so their lengths are fitted to an attached
+/// cluster's timers here, and never afterwards.
+pub fn obtain(drawn: &Plan, survey: &Survey) -> Result<Plan, RunError> {
+    obtain_for_parts(drawn, |plan| std::iter::once(Ok(plan.clone())), survey)
 }
 
-/// Like [`obtain`], for a plan that runs as these parts in turn.
-pub fn obtain_for_parts(
-    plan: &Plan,
-    parts: &mut dyn Iterator<Item = Result<Plan, PlanError>>,
+/// Like [`obtain`], for a plan that runs as parts in turn. `parts_of` draws them.
+pub fn obtain_for_parts<Parts: Iterator<Item = Result<Plan, PlanError>>>(
+    drawn: &Plan,
+    parts_of: impl FnOnce(&Plan) -> Parts,
     survey: &Survey,
-) -> Result<Plan, UnderTestError> {
-    let mut agreed = plan.clone();
-    let TargetConfig::Attach(attach) = &plan.config.target else { return Ok(agreed) };
-    let announcement = Announcement::of(plan, attach, parts, survey)?;
+) -> Result<Plan, RunError> {
+    let TargetConfig::Attach(attach) = &drawn.config.target else { return Ok(drawn.clone()) };
+    let mut agreed = pace::fit_lengths(drawn, survey)?;
+    let announcement = Announcement::of(&agreed, attach, &mut parts_of(&agreed), survey)?;
     announcement.lines.iter().for_each(text::result);
     for risk in &announcement.unaccepted_risks {
         // A command with `--allow-faults` expects no question.
         if attach.allow_faults {
-            return Err(risk.refusal());
+            return Err(risk.refusal().into());
         }
         ask_for_risk(risk, &mut agreed.config.target)?;
     }

@@ -28,7 +28,7 @@ pub type Listeners = Vec<Arc<dyn Listener>>;
 pub type Joining<'a> = Pin<Box<dyn Future<Output = Result<Listeners, RunError>> + Send + 'a>>;
 
 /// Supplies a run with listeners.
-pub trait Audience: Sync {
+pub trait Audience: Send + Sync {
     /// Joins when the recording begins. The run drops the listeners at its end.
     fn join(&self, running: Running) -> Joining<'_>;
 }

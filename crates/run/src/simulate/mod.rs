@@ -30,7 +30,7 @@ const LOG_ENTRIES_KEPT: u64 = 64;
 
 /// Runs a plan in virtual time and writes its history, and samples of the cluster. Returns
 /// the failures of healing, in sentences.
-pub fn record(
+pub(crate) fn record(
     plan: &Plan,
     files: &RunDirectory,
     interrupt: &Interrupt,
@@ -38,7 +38,7 @@ pub fn record(
     record_prepared(plan, files, interrupt, &mut |_| {})
 }
 
-/// Like [`record`], for tests. Returns what the stores did wrong, which no file of the run states.
+/// Records a plan for a test. Returns what the stores did wrong, which no file of the run states.
 pub fn record_with_truth(plan: &Plan, files: &RunDirectory) -> Result<Vec<Misbehaviour>, RunError> {
     let mut kept = None;
     record_prepared(plan, files, &Interrupt::never(), &mut |it| {

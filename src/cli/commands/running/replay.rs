@@ -8,8 +8,9 @@ use crate::{
     failure::{Exit, Failure},
 };
 use clap::Args;
+use harness::OutputOptions;
 use judge::Verdict;
-use plan::{Plan, Request};
+use plan::{Plan, PlanSource, Request};
 use run_directory::RunDirectory;
 use std::path::{Path, PathBuf};
 use targets::preflight::survey::{Survey, survey_plan};
@@ -56,13 +57,18 @@ impl ReplayArgs {
         })
     }
 
+    /// Returns the options of the output. With `--times` no single run is shown.
+    pub fn output_options(&self) -> OutputOptions {
+        match self.times {
+            None => self.watching.output_options(self.ending),
+            Some(_) => OutputOptions::default(),
+        }
+    }
+
     /// Returns the plan to execute, and the survey of its target.
     pub fn plan(&self) -> Result<(Plan, Survey), Failure> {
         let (mut plan, survey) = survey_plan(stored(&self.run, self.simulate, &self.named)?)?;
-        if self.times.is_none() {
-            plan.execution = self.watching.execution(self.ending);
-        }
-        plan.execution.is_replay = true;
+        plan.execution.source = PlanSource::Replay;
         let original = text::complain(Verdict::read(&RunDirectory::at(self.run.clone()))).flatten();
         plan.execution.fail_fast = self.fails_fast(&plan, original.as_ref());
         plan.execution.stops_at_known =

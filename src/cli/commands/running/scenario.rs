@@ -127,7 +127,6 @@ impl ScenarioArgs {
         let it = Request {
             given,
             kind: plan::RunKind::Scenario(self.scenario()?),
-            execution: self.watching.execution(self.ending),
             ..Request::default()
         };
         let mut config = self.shape.on(&self.target)?;

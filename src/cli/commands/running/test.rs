@@ -22,8 +22,9 @@ use crate::{
     failure::{Exit, Failure},
 };
 use clap::Args;
+use harness::OutputOptions;
 use plan::{
-    Execution, Plan, Request,
+    Execution, Plan, PlanSource, Request,
     config::{
         AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
         ReplicaRead, Transport, WorkloadName, parse_weight,
@@ -247,15 +248,24 @@ impl TestArgs {
         self.fault_length.map(|(_, most)| most).or(self.pause_ms_max)
     }
 
-    /// Returns the options that a plan's file does not store.
+    /// Returns the choices of the test that a plan's file does not store.
     pub fn execution(&self) -> Execution {
-        let mut execution = self.watching.execution(self.ending);
-        execution.fail_fast = self.fail_fast;
-        execution.free_interval = self.nemesis_interval.is_none();
-        execution.free_pause_max = self.fault_ms_max().is_none();
-        execution.history_segment_mib = Some(self.history_segment);
-        execution.counterexamples_max = Some(self.counterexamples_max);
-        execution
+        Execution {
+            source: PlanSource::Flags,
+            fail_fast: self.fail_fast,
+            free_interval: self.nemesis_interval.is_none(),
+            free_pause_max: self.fault_ms_max().is_none(),
+            ..Execution::default()
+        }
+    }
+
+    /// Returns the options of the run's output.
+    pub fn output_options(&self) -> OutputOptions {
+        OutputOptions {
+            history_segment_mib: Some(self.history_segment),
+            counterexamples_max: Some(self.counterexamples_max),
+            ..self.watching.output_options(self.ending)
+        }
     }
 
     fn given(&self) -> Result<Given, Failure> {

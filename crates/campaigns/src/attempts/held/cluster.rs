@@ -14,7 +14,7 @@ use plan::{
     Plan,
     config::{ApiVersion, ClusterShape, DiskMode, TargetConfig},
 };
-use run::Run;
+use run::Runner;
 use run_directory::RunDirectory;
 use std::{collections::BTreeSet, path::Path, sync::Arc, time::Duration};
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
@@ -42,12 +42,17 @@ pub(super) struct Held {
 }
 
 impl Held {
-    pub async fn start(run: &Run<'_>, clusters: &Path) -> Result<Self, CampaignError> {
-        let (home, plan) = (RunDirectory::create_apart(clusters, "cluster")?, run.plan);
-        let target = run.start(&home).await.map_err(|error| {
+    pub fn start(
+        runner: &Runner,
+        plan: &Plan,
+        run: &RunDirectory,
+        clusters: &Path,
+    ) -> Result<Self, CampaignError> {
+        let home = RunDirectory::create_apart(clusters, "cluster")?;
+        let target = runner.start(plan, &home).map_err(|error| {
             // The cluster's folder is removed with its job, so the run gets the logs.
-            Logs::default().copy(&home, run.directory);
-            let [from, to] = [home.path(), run.directory.path()].map(|it| it.display().to_string());
+            Logs::default().copy(&home, run);
+            let [from, to] = [home.path(), run.path()].map(|it| it.display().to_string());
             match error.to_string() {
                 text if text.contains(&from) => {
                     CampaignError::NotCarriedOut(text.replace(&from, &to))
@@ -67,13 +72,13 @@ impl Held {
     }
 
     /// Returns the cluster if it can be made ready for a run, and ends it otherwise.
-    pub async fn again(mut self, run: &Run<'_>) -> Result<Option<Self>, CampaignError> {
+    pub async fn again(mut self, plan: &Plan, run: &RunDirectory) -> Result<Option<Self>, CampaignError> {
         let exit = self.is_long_lived.then(|| self.target.unreported_exit()).flatten();
         if self.is_long_lived {
             self.logs.skip_copied();
         }
-        if self.suits(run.plan) && self.recovers(run.plan).await {
-            self.prefixes.insert(run.plan.config.workload.prefix.clone());
+        if self.suits(plan) && self.recovers(plan).await {
+            self.prefixes.insert(plan.config.workload.prefix.clone());
             return Ok(Some(self));
         }
         let Some(exit) = exit else {
@@ -81,8 +86,8 @@ impl Held {
             return Ok(None);
         };
         // No history will have this exit, and the search must not pass.
-        self.give_earlier_rounds(run.directory);
-        self.end(Some(run.directory)).await;
+        self.give_earlier_rounds(run);
+        self.end(Some(run)).await;
         Err(CampaignError::NotCarriedOut(format!("after the previous round, {exit}")))
     }
 

@@ -10,6 +10,7 @@ use crate::{
     fuzz::Space,
     ledger::{self, Role, Skip, Skipped},
 };
+use harness::OutputOptions;
 use plan::{Execution, config::TargetConfig};
 use std::{collections::VecDeque, ops::Range, sync::Arc};
 use targets::servers::has_failpoints;
@@ -29,6 +30,8 @@ pub struct Sweep {
     pub(in crate::fuzz) steps_max: usize,
     /// How its plans are run, if the user has chosen that.
     pub execution: Option<Execution>,
+    /// The options of its runs' output.
+    pub options: OutputOptions,
     /// True if plans without episodes end at their first violation.
     pub fails_fast: bool,
 }
@@ -60,6 +63,7 @@ impl Sweep {
             names: Vec::new(),
             steps_max: usize::MAX,
             execution: None,
+            options: OutputOptions::default(),
             fails_fast: false,
         }
     }
@@ -100,7 +104,9 @@ impl Sweep {
                 plan.execution = self.execution.unwrap_or(plan.execution);
                 plan.execution.fail_fast |=
                     self.fails_fast && !plan.traits().continues_after_failure;
-                Ok(Test::of_plan(label, step, plan))
+                let mut test = Test::of_plan(label, step, plan);
+                test.cell.options = self.options;
+                Ok(test)
             }
             Err(why) => Err(Impossible { label, step, why }),
         }

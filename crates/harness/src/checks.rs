@@ -1,0 +1,41 @@
+//! [`Checks`]: how much of a run directory the checks read.
+
+use judge::{JudgeError, Judging, Verdict};
+use run_directory::RunDirectory;
+
+/// How a history that this process has recorded is checked. Either way a malformed one gives a
+/// verdict with an internal error, and with the failures that still stand.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Checks {
+    /// Also reads the servers' logs, which explain a failure.
+    WithServerLogs {
+        /// The number of invalid keys that get a counterexample; `None` = the default.
+        counterexamples_max: Option<u32>,
+    },
+    /// Reads only the history, for one of many runs that will mostly be deleted.
+    HistoryOnly,
+}
+
+impl Default for Checks {
+    fn default() -> Self {
+        Self::WithServerLogs { counterexamples_max: None }
+    }
+}
+
+impl Checks {
+    pub(crate) fn run(self, directory: &RunDirectory) -> Result<Verdict, JudgeError> {
+        let mut judging = Judging::default();
+        match self {
+            Self::WithServerLogs { counterexamples_max } => {
+                if let Some(max) = counterexamples_max {
+                    judging.options.counterexamples_max = max;
+                }
+                judge::check_recorded(directory, &judging)
+            }
+            Self::HistoryOnly => match judge::check_history(&directory.history(), &judging) {
+                Err(JudgeError::MalformedHistory(_)) => judge::check_recorded(directory, &judging),
+                checked => checked,
+            },
+        }
+    }
+}
