@@ -10,6 +10,7 @@
 
 mod cluster;
 pub mod config;
+mod definition;
 pub mod episodes;
 mod error;
 mod execution;
@@ -20,78 +21,30 @@ mod fixtures;
 mod ineffective_faults;
 pub mod kind;
 mod limits;
+mod liveness;
 pub mod migrate;
 pub mod options;
 mod request;
+mod run_kind;
+mod unstored;
 pub mod workload;
 
 pub use config::stress;
+pub use definition::{Branch, Plan, hash};
 pub use error::PlanError;
-pub use execution::{Execution, PlanSource, Unstored};
+pub use execution::{Execution, PlanSource};
 pub use faults::{
     can_suffer, fits_clients, fits_clients_or_is_named, fits_cluster, names_disk_faults,
     names_fault_requiring,
 };
-pub use file::hash;
 pub use kind::RunKind;
 pub use nemesis::Pool;
 pub use nemesis::{Confirmation, Family, Fault, Verb, Who};
 pub use request::Request;
+pub use unstored::Unstored;
 
 use crate::config::{Config, shell_word};
-use nemesis::Scheduled;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, path::Path};
-
-/// The complete plan of a run.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Plan {
-    /// The location of this schema, for editors. It is ignored.
-    #[serde(rename = "$schema", default, skip_serializing_if = "Option::is_none")]
-    schema: Option<String>,
-    format: String,
-    version: u32,
-    tool_version: String,
-    /// The options.
-    pub config: Config,
-    /// The kind of run, with the settings or episodes that only this kind has.
-    pub kind: RunKind,
-    /// The faults, in the order of their starts. A history numbers them in this order.
-    pub faults: Vec<Scheduled>,
-    /// The ids by which `faults` names the stores that the tester starts, in the order of starting. If
-    /// the list is empty, the run fills it with PD's ids. Without a list, they are 1, 2, 3 and so on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    store_ids: Option<Vec<u64>>,
-    /// The point at which a simulated run continues with another seed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub branch: Option<Branch>,
-    /// True if the run is unknown unless each named fault, operation and read path takes effect.
-    /// Flags give such plans. A search draws its own names, and does not need each in every run.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub strict: bool,
-    /// Present if the plan is one round on a long-lived cluster.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    round: Option<kind::round::Round>,
-    /// The choices for this execution, which are never in a file.
-    #[serde(skip)]
-    pub execution: Execution,
-    /// The known bugs that earlier runs of the same search have shown. They are never in a file.
-    #[serde(skip)]
-    pub seen_bugs: BTreeSet<String>,
-}
-
-/// A point at which a simulated run continues with another seed: delays, losses and disk latencies
-/// differ from then on. The workload and the faults stay the same.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Branch {
-    /// The moment, microseconds since the run's start.
-    pub at_us: u64,
-    /// The other seed.
-    pub seed: u64,
-}
+use std::path::Path;
 
 impl Plan {
     /// Draws a plan. Refuses faults that are unknown or that the target does not support.
@@ -99,25 +52,6 @@ impl Plan {
         let mut plan = Self::blank(config);
         plan.draw_faults()?;
         Ok(plan)
-    }
-
-    /// A plan of the configured workload without faults.
-    fn blank(config: Config) -> Self {
-        Self {
-            schema: None,
-            format: file::FORMAT.into(),
-            version: file::VERSION,
-            tool_version: env!("CARGO_PKG_VERSION").into(),
-            config,
-            kind: RunKind::Workload,
-            faults: Vec::new(),
-            store_ids: None,
-            branch: None,
-            strict: false,
-            round: None,
-            execution: Execution::default(),
-            seen_bugs: BTreeSet::new(),
-        }
     }
 
     /// Rejects options that do not fit the rest of the plan, whether flags or a file gave them.

@@ -3,7 +3,7 @@
 //! In: values as the command line gives them. Out: a [`TargetConfig`], part of the plan, and its
 //! [`TargetConfig::fault_capabilities`], against which a plan is checked before anything starts.
 
-use super::stress::Stress;
+use super::stress_groups::Stress;
 use super::{Access, OwnFailpoint, ServerSetting, UserCommand, failpoints::FAILPOINTS_MAX};
 use crate::PlanError;
 use schemars::JsonSchema;

@@ -2,7 +2,7 @@
 //!
 //! An error that depends on a key's records, such as a write conflict, cannot be injected at will.
 
-use crate::episodes::{episode::Fate, method::Method, raw::Verb};
+use crate::episodes::{episode::Fate, method::Method};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -176,16 +176,6 @@ impl RequestKind {
             // A status check writes only if it rolls back.
             Method::CheckTxnStatus | Method::CheckSecondaryLocks => Self::IdleWrite,
             _ => Self::Write,
-        }
-    }
-
-    /// The kind of a raw request. `is_atomic` is the mode of its sequence.
-    pub fn of_raw(verb: Verb, is_atomic: bool) -> Self {
-        match verb {
-            Verb::BatchGet => Self::BatchGet,
-            _ if !verb.is_write() => Self::Read,
-            _ if is_atomic => Self::Write,
-            _ => Self::PlainRawWrite,
         }
     }
 }

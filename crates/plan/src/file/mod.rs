@@ -8,7 +8,7 @@
 mod tests;
 mod validation;
 
-use crate::{Plan, PlanError, limits, migrate};
+use crate::{Plan, PlanError, definition::{FORMAT, VERSION}, limits, migrate};
 use histories::json_numbers::quoted_as_written;
 use run_directory::{
     RunDirectory,
@@ -16,9 +16,6 @@ use run_directory::{
 };
 use serde::{Deserialize, de::IgnoredAny};
 use std::{collections::BTreeMap, io, path::Path};
-
-pub(crate) const FORMAT: &str = "jepsen-tikv plan";
-pub(crate) const VERSION: u32 = 2;
 
 /// The fields of every version of the format.
 #[derive(Debug, Deserialize)]
@@ -82,11 +79,6 @@ impl Plan {
     pub fn json_schema() -> Result<String, PlanError> {
         Ok(serde_json::to_string_pretty(&schemars::schema_for!(Self))? + "\n")
     }
-}
-
-/// Returns a short name for a file's contents: equal plans have equal hashes.
-pub fn hash(contents: &[u8]) -> String {
-    format!("{:08x}", crc32fast::hash(contents))
 }
 
 fn checked(path: &Path, text: io::Result<Vec<u8>>) -> Result<Parsed, PlanError> {

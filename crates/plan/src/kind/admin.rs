@@ -1,13 +1,11 @@
 //! Runs in which clients administer the cluster.
 
-use super::{EPISODES_MAX, RAW_SEQUENCES, RunKind, Traits, interleave, saved, standard::FRUGAL};
+use super::{Admin, RAW_SEQUENCES, RunKind, Traits, interleave, standard::FRUGAL, stored_episodes::{EPISODES_MAX, saved}};
 use crate::episodes::admin::{Fault, STEPS_MAX, Step};
 use crate::{
     Plan,
     config::{ClientName, Config, DiskMode, TargetConfig},
 };
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
 /// The error for a target whose servers the tester does not own.
 pub const NEEDS_BINARIES: &str = "--workload admin changes the settings of real servers, restarts them \
@@ -43,18 +41,6 @@ pub const ADMIN: Traits = Traits {
     },
     ..RAW_SEQUENCES
 };
-
-/// Episodes of changes to settings, rules, schedulers and stores.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Admin {
-    /// The episodes to run once each. If there are none, the seed generates them for `time-ms`.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub episodes: Vec<Vec<Step>>,
-    /// True to shrink the episodes that fail, each for at most `time-ms`.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub shrink: bool,
-}
 
 impl Plan {
     /// The same plan with these episodes of administration, or without any for a search.

@@ -1,13 +1,11 @@
 //! Runs whose transactions a scheduler interleaves.
 
-use super::{EPISODES_MAX, Reduction, RunKind, SCHEDULE, Traits, saved, shrink_within_run};
+use super::{Interleavings, Reduction, RunKind, SCHEDULE, Traits, stored_episodes::{EPISODES_MAX, saved, shrink_within_run}};
 use crate::episodes::Episode;
 use crate::{
     Plan,
     config::{Config, ReplicaRead, TransactionConfig, Transport, WorkloadConfig},
 };
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use text::words::counted;
 
 /// Episodes of a few transactions whose every step is scheduled.
@@ -47,18 +45,6 @@ const SETTINGS: [&str; 5] = [
     "cdc.min-ts-interval=1h",
     "gc.ratio-threshold=0.9",
 ];
-
-/// Episodes of a few transactions whose every step is scheduled.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Interleavings {
-    /// The episodes to run once each. If there are none, the seed generates them for `time-ms`.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub episodes: Vec<Episode>,
-    /// True to shrink the episodes that fail, each for at most `time-ms`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub shrink: bool,
-}
 
 impl Plan {
     /// Returns true if it has stored interleavings instead of generating them.

@@ -1,6 +1,6 @@
 //! Runs with faults on Raft messages.
 
-use super::{EPISODES_MAX, Found, Reduction, RunKind, SCHEDULE, Traits, concurrent, saved};
+use super::{Reduction, RunKind, SCHEDULE, Traits, concurrent, stored_episodes::{EPISODES_MAX, saved}, traits::Found};
 use crate::episodes::fewer_steps;
 use crate::{
     Plan, PlanError,

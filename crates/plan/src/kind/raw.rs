@@ -1,13 +1,11 @@
 //! Runs of generated sequences of raw calls.
 
-use super::{EPISODES_MAX, INTERLEAVINGS, RunKind, Traits, interleave, saved};
+use super::{INTERLEAVINGS, RawSequences, RunKind, Traits, interleave, stored_episodes::{EPISODES_MAX, saved}};
 use crate::episodes::raw::{Format, Sequence, Setup, Step};
 use crate::{
     Plan,
-    config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, WorkloadName, is_default},
+    config::{ApiVersion, ClientName, ClusterShape, Config, DiskMode, ServerSetting, WorkloadName},
 };
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
 /// Sequences of raw calls and background work, each on its own keys.
 pub const RAW_SEQUENCES: Traits = Traits {
@@ -35,21 +33,6 @@ const SETTINGS: [&str; 3] = [
     "raftstore.pd-heartbeat-tick-interval=1m",
     "resolved-ts.advance-ts-interval=20s",
 ];
-
-/// Sequences of raw calls and background work. They need the workload `register`.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct RawSequences {
-    /// The sequences to run once each. If there are none, the seed generates them for `time-ms`.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub sequences: Vec<Sequence>,
-    /// True if a search keeps to API V1, instead of taking each format in turn.
-    #[serde(skip_serializing_if = "is_default")]
-    pub only_api_v1: bool,
-    /// True to shrink the sequences that fail, each for at most `time-ms`.
-    #[serde(skip_serializing_if = "is_default")]
-    pub shrink: bool,
-}
 
 impl Plan {
     /// The same plan with these raw sequences instead of a search.
@@ -109,7 +92,7 @@ impl Plan {
         let mut config = self.started();
         set_format(&mut config.cluster, setup.format);
         if let Some(settings) = config.target.settings_mut() {
-            settings.splice(0..0, setup.lines().map(crate::config::ServerSetting::built_in));
+            settings.splice(0..0, setup.lines().map(ServerSetting::built_in));
         }
         config
     }

@@ -1,22 +1,9 @@
 //! Marks a plan as one round on a long-lived cluster.
 
-use crate::{Plan, PlanError, config::TargetConfig};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use crate::{Plan, PlanError, config::TargetConfig, run_kind::Round};
 
 /// Clients get this long after the last fault of a shortened round.
 const CALM_MS: u64 = 1_000;
-
-/// What a round shares with the other rounds on its cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub(crate) struct Round {
-    /// The beginning of the keys of all rounds.
-    prefix: String,
-    /// True if an operator makes harmless changes to the cluster during this round.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    admin: bool,
-}
 
 impl Plan {
     /// Makes the plan one of the rounds whose keys begin with this prefix.

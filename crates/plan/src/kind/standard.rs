@@ -3,7 +3,7 @@
 //! Only flags have that meaning. [`Plan::draw`] and stored plans only pause two followers, unless
 //! their kind is the standard test.
 
-use super::RunKind;
+use super::{RunKind, StandardTest};
 use crate::{
     Plan, PlanError,
     config::{ClientName, ClusterShape, Config, ReplicaRead, ServerSetting, WorkloadName},
@@ -11,8 +11,6 @@ use crate::{
 };
 use cluster_settings::profile::Profile;
 use nemesis::{Capability, Deck, Fault, Stalls, Verb, Who};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
 /// The shortest runs that have time for the experiment of TiKV's guide.
 const EXPERIMENT_MS: u64 = 10_000;
@@ -41,24 +39,9 @@ const SHORT_LOG: [&str; 3] = [
 impl ServerSetting {
     /// Returns true for a setting of the standard test that the servers need not know.
     pub fn is_optional(&self) -> bool {
-        let own = FRUGAL.iter().chain(&SHORT_LOG).filter_map(|it| it.parse::<Self>().ok());
+        let own = FRUGAL.iter().chain(&SHORT_LOG).map(|line| Self::built_in(line));
         own.filter(|it| it.key() == self.key()).any(|it| it.value() == self.value())
     }
-}
-
-/// What the standard test does besides its schedule. Leaders also rotate, and idle clients send
-/// requests to each paused leader.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct StandardTest {
-    /// True if some clients send every kind of raw operation to a few extra keys.
-    contended_keys: bool,
-    /// The `draw` of the pause during which the keys are counted.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    count_during: Option<u32>,
-    /// True if overlapping faults hit the same stores, and clients chase the writes around them.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    races: bool,
 }
 
 impl StandardTest {

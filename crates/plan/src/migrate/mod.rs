@@ -26,7 +26,8 @@ use crate::{
     episodes::raft::RaftFaults,
     episodes::{Episode, admin, raw::Sequence},
     kind::scenario::ScenarioConfig,
-    kind::{Admin, Interleavings, RawSequences, RunKind, StandardTest, round::Round},
+    kind::{Admin, Interleavings, RawSequences, RunKind, StandardTest},
+    run_kind::Round,
     workload::read_paths::ReadPath,
 };
 use schedule::{Aim, Entry, NamedFault};

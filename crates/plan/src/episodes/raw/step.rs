@@ -2,7 +2,7 @@
 //! verb takes, so that generating, shrinking and checking need no case for each call.
 
 use super::{Errors, KEYS_MAX, Setup};
-use crate::episodes::episode::is_default;
+use crate::episodes::{episode::is_default, errors::RequestKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::Range};
@@ -262,6 +262,18 @@ impl Verb {
             _ if self == Self::Restart => false,
             Self::Backup | Self::Restore => false,
             _ => other.is_read() || other.is_write() && !self.is_write() && self != Self::Backup,
+        }
+    }
+}
+
+impl RequestKind {
+    /// The kind of a raw request. `is_atomic` is the mode of its sequence.
+    pub fn of_raw(verb: Verb, is_atomic: bool) -> Self {
+        match verb {
+            Verb::BatchGet => Self::BatchGet,
+            _ if !verb.is_write() => Self::Read,
+            _ if is_atomic => Self::Write,
+            _ => Self::PlainRawWrite,
         }
     }
 }
