@@ -119,22 +119,14 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Load(args) => clients::ycsb::load(&args),
         cli::Command::Ycsb(args) => clients::ycsb::run(&args),
         cli::Command::Count(args) => clients::count::command(&args),
-        cli::Command::Fuzz(args) => {
-            let fuzzing = args.fuzzing()?;
-            let (fixes, jobs) = (args.fixes(&fuzzing)?, args.jobs.unwrap_or(1));
-            ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
-                (Some(seeds), _) => campaigns::fuzz::compare(&fuzzing, seeds),
-                (None, true) => campaigns::fuzz::run_sweep(&fuzzing, jobs, &args.probe, &fixes),
-                (None, false) => campaigns::fuzz::command(&fuzzing, &fixes),
-            })
-        }
+        cli::Command::Fuzz(args) => commands::searching::fuzz(&args),
         cli::Command::Simulate(args) => running::repeat::simulate(&args),
         cli::Command::Shrink(args) => running::repeat::shrink(args.shrinking()?),
         cli::Command::Doctor(args) => preflight::doctor::command(&args),
-        cli::Command::Completions(args) => args.run(),
-        cli::Command::Man(args) => args.run(),
+        cli::Command::Completions(args) => catalogues::shell::completions(&args),
+        cli::Command::Man(args) => catalogues::shell::man(&args),
         cli::Command::Coverage(args) => results::coverage::command(&args),
-        cli::Command::Nightly(args) => args.run(),
+        cli::Command::Nightly(args) => commands::searching::nightly(&args),
         cli::Command::Monitor(args) => running::monitor::command(&args),
         cli::Command::Minimize(args) => results::minimize::command(&args),
         cli::Command::Report(args) => results::report::command(&args),

@@ -4,16 +4,21 @@
 //! In: the arguments. Out: a [`Command`]. Wrong usage is one sentence and exit code 64, never a
 //! run.
 
+mod applicable;
 mod commands;
 pub mod flags;
 mod help;
 pub mod parsing;
+mod running;
 #[cfg(test)]
 mod tests;
+pub mod values;
 
 pub(crate) use commands::{
     clusters::{
-        cluster::{ChosenArgs, CleanArgs, ClusterArgs, ClusterCommand, DownArgs, StatusArgs, UpArgs},
+        cluster::{
+            ChosenArgs, CleanArgs, ClusterArgs, ClusterCommand, DownArgs, StatusArgs, UpArgs,
+        },
         count::CountArgs,
         heal::HealArgs,
         ycsb::YcsbArgs,
@@ -37,21 +42,24 @@ pub(crate) use commands::{
         test::{RUNS_TRIED, TestArgs},
     },
     searching::{
-        bisect::BisectArgs, fuzz::FuzzArgs, nightly::NightlyArgs, self_test::SelfTestArgs,
-        shrink::ShrinkArgs, when::WhenArgs,
+        bisect::BisectArgs,
+        fuzz::FuzzArgs,
+        nightly::{NightlyArgs, NightlyCommand},
+        self_test::SelfTestArgs,
+        shrink::ShrinkArgs,
+        when::WhenArgs,
     },
     shell::{CompletionsArgs, ManArgs},
 };
 pub use flags::{ending::EndingArgs, pd::PdFlags, reading::ReadArgs, target::on_path};
+#[cfg(test)]
+pub use parsing::arguments::parse_from;
 pub use plan::config::times::parse_ms;
 
-use crate::failure::Failure;
 use campaigns::attempts::Handover;
-use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use parsing::{applicable, equivalents, private, running::Running, suggested};
-use plan::config::bounds;
-use std::{ffi::OsString, path::PathBuf};
-use text::escaped;
+use clap::{Args, Parser, Subcommand};
+use std::path::PathBuf;
+use values::suggested;
 
 /// The version, with the commit if the build knew it.
 pub const VERSION: &str = env!("VERSION_WITH_COMMIT");
@@ -228,61 +236,4 @@ pub struct InternalRunArgs {
 pub struct InternalSupervisorArgs {
     /// The cluster's directory, which identifies this process in process listings.
     pub directory: PathBuf,
-}
-
-/// Parses only the given arguments, the program's name first. Help and version are printed and end
-/// the program with success; wrong usage is a failure.
-pub fn parse_from<T: Into<OsString> + Clone>(
-    arguments: impl IntoIterator<Item = T>,
-) -> Result<Cli, Failure> {
-    parse_with(Cli::command(), arguments)
-}
-
-/// Returns the failure of wrong usage. An error quotes arguments, so where one contains characters
-/// that a terminal obeys or that begin a line, the error is the one of the escaped arguments.
-fn usage_failure(command: &clap::Command, arguments: &[OsString], error: clap::Error) -> Failure {
-    if let Some(failure) = private::forgotten_quotes(arguments, &error) {
-        return failure;
-    }
-    if let Some(hint) = equivalents::hint(&error) {
-        return Failure::usage(hint);
-    }
-    let is_harmless = |text: &str| escaped(text) == text;
-    let given: Vec<_> = arguments.iter().map(|it| it.to_string_lossy()).collect();
-    let (error, has_lines) = if given.iter().all(|it| is_harmless(it)) {
-        (error, true)
-    } else {
-        match command.clone().try_get_matches_from(given.iter().map(escaped)) {
-            Err(of_escaped) if of_escaped.use_stderr() => (of_escaped, true),
-            _ => (error, false),
-        }
-    };
-    let text = error.to_string();
-    Failure { has_lines, ..Failure::usage(text.trim_start_matches("error: ").trim_end()) }
-}
-
-fn parse_with<T: Into<OsString> + Clone>(
-    mut command: clap::Command,
-    arguments: impl IntoIterator<Item = T>,
-) -> Result<Cli, Failure> {
-    let mut arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
-    // The parser's errors would repeat them.
-    private::reject_credentials(&arguments)?;
-    private::reject_assignments(&arguments)?;
-    // clap's own `help` command takes no flags.
-    if arguments.get(1..).is_some_and(|words| words == ["help", "--all"]) {
-        command = help::of_all_commands(command);
-        arguments.pop();
-    }
-    let unparsed = command.clone();
-    let refused = |error: clap::Error| {
-        if error.use_stderr() {
-            return usage_failure(&unparsed, &arguments, error);
-        }
-        error.exit()
-    };
-    let matches = command.try_get_matches_from_mut(&arguments).map_err(refused)?;
-    applicable::refuse_others(&Running::of(&command, &matches))?;
-    bounds::command_line(&matches)?;
-    Cli::from_arg_matches(&matches).map_err(refused)
 }

@@ -7,6 +7,7 @@ mod foreground;
 pub mod preflight;
 pub mod results;
 pub mod running;
+pub mod searching;
 pub mod test;
 
 use crate::failure::Failure;

@@ -141,7 +141,8 @@ impl<'a> Executor<'a> {
         let next = |job| {
             let (campaign, ledger) = &mut *lock();
             let mut task = campaign.next(job, ledger)?;
-            if let Some(Task { work: Work::Plan(plan) | Work::PlanAsCommand(plan, _), .. }) = &mut task
+            if let Some(Task { work: Work::Plan(plan) | Work::PlanAsCommand(plan, _), .. }) =
+                &mut task
             {
                 plan.seen_bugs = ledger.known_bugs();
             }

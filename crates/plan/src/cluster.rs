@@ -138,6 +138,9 @@ mod tests {
         workload.read_paths.insert(ReadPath::MemoryEngine);
         let settings = settings_of(&plan);
         assert_eq!(settings[..2], EAGER_GC);
-        assert_eq!(settings[settings.len() - 2..], [change_feed::SETTING, "gc.ratio-threshold=2.0"]);
+        assert_eq!(
+            settings[settings.len() - 2..],
+            [change_feed::SETTING, "gc.ratio-threshold=2.0"]
+        );
     }
 }

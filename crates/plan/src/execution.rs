@@ -34,4 +34,3 @@ pub enum PlanSource {
     /// A file that the user named. Advice then names the plan's fields instead of flags.
     Replay,
 }
-

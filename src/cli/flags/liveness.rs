@@ -1,7 +1,7 @@
 //! The flags of the liveness checks.
 
 use super::switch::Switch;
-use crate::cli::{parse_ms, parsing::quantities};
+use crate::cli::{parse_ms, values::quantities};
 use clap::Args;
 use plan::options::built_in;
 use serde::Serialize;

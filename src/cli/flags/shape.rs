@@ -3,7 +3,7 @@
 use super::server_settings::ShapeSetting;
 use super::target::TargetArgs;
 use crate::{
-    cli::parsing::suggested::{Suggested, defect_names},
+    cli::values::suggested::{Suggested, defect_names},
     failure::Failure,
 };
 use clap::Args;

@@ -5,7 +5,7 @@ use super::{
     server_settings::{ServerSettingsArgs, ShapeSettings},
     topology::TopologyArgs,
 };
-use crate::{cli::parsing::quantities::size_for_tikv, failure::Failure};
+use crate::{cli::values::quantities::size_for_tikv, failure::Failure};
 use clap::{Args, ValueEnum};
 use plan::config::{
     ATTACHED_PREFIX, Access, AttachConfig, BinariesConfig, OwnFailpoint, PlaygroundConfig,

@@ -51,14 +51,14 @@ impl Args for TargetWords {
 
 #[cfg(test)]
 mod tests {
-    use crate::cli::{Command, commands::searching::nightly::read_test_flags, parse_from};
+    use crate::cli::{Command, parse_from, tests::night_matrix::plan_of_command};
     use campaigns::nightly::NightSettings;
 
     #[test]
     fn the_flags_mean_what_they_mean_to_test() {
         let words = |text: String| shlex::split(&text).expect("closed quotes");
         let plan =
-            |flags: &str| read_test_flags(&words(format!("test --nemesis none --seed 1 {flags}")));
+            |flags: &str| plan_of_command(&words(format!("test --nemesis none --seed 1 {flags}")));
         for flags in [
             "--pd-count 3 --prefix=-a",
             "--target binaries --tikv-server /bin/false --pd-server /bin/false --stress \
@@ -70,7 +70,7 @@ mod tests {
             let Command::Nightly(args) = parsed.command else { panic!("another command") };
             let chosen = NightSettings::chosen(None, &args.target.0).expect(flags);
             let text = &chosen.settings.targets[0];
-            assert_eq!(plan(&format!("--target {text}")).expect(text), plan(flags).expect(flags));
+            assert_eq!(plan(&format!("--target {text}")), plan(flags));
         }
     }
 }

@@ -6,7 +6,7 @@
 
 mod examples;
 
-use crate::cli::parsing::applicable;
+use crate::cli::applicable;
 use clap::{Arg, ArgAction, Command};
 use std::fmt::Write;
 
@@ -197,7 +197,7 @@ mod tests {
         *,
     };
     use crate::{
-        cli::{parsing::applicable::tests::listed, tests::documented::in_markdown},
+        cli::{applicable::tests::listed, tests::documented::in_markdown},
         failure::Exit,
     };
     use clap::CommandFactory;

@@ -1,10 +1,8 @@
-//! What parsing needs besides clap: variables and files, value parsers, and the rejection of flags
-//! that are secret or would have no effect.
+//! From words to a parsed command: the arguments of this process with its variables and `--config`
+//! file, and the flags of `test` that a settings file has as text.
 
-pub mod applicable;
+pub mod arguments;
 pub mod defaults;
-pub mod equivalents;
-pub mod private;
-pub mod quantities;
-pub mod running;
-pub mod suggested;
+pub mod night_settings;
+mod private;
+pub mod test_flags;

@@ -77,7 +77,9 @@ fn prepare(words: &[String]) -> Result<(), Failure> {
             .map(|(plan, _)| plan)
             .map(drop),
         cli::Command::Plan(args) => match args.command {
-            cli::commands::running::plan::PlanCommand::Draw(args) => args.plan(args.config()?).map(drop),
+            cli::commands::running::plan::PlanCommand::Draw(args) => {
+                args.plan(args.config()?).map(drop)
+            }
             _ => Ok(()),
         },
         Load(args) => YcsbSettings::of(&Properties::of(&args)?, true).map(drop),

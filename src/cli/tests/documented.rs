@@ -4,8 +4,9 @@
 //! that begins with `jepsen-tikv` is parsed. An abbreviation with `…` is left out; a shell's
 //! variables are replaced by their values.
 
-use crate::cli::{commands::searching::nightly::read_test_flags, parse_from};
-use campaigns::nightly::{NightSettings, matrix};
+use super::night_matrix::combine;
+use crate::cli::parse_from;
+use campaigns::nightly::NightSettings;
 use std::path::{Path, PathBuf};
 use yaml_rust2::{Yaml, YamlLoader};
 
@@ -214,7 +215,7 @@ fn the_settings_of_the_workflows_are_usable() {
         // Named binaries have the same faults as a version, and need no tiup.
         let targets = vec!["binaries --tikv-server /bin/false --pd-server /bin/false".to_owned()];
         let on_binaries = NightSettings { targets, ..settings.clone() };
-        matrix::combine(&on_binaries, 1, &read_test_flags).expect("every value has a cell");
+        combine(&on_binaries, 1).expect("every value has a cell");
         let workflow = read(&root().join(".github/workflows/nightly.yml"));
         let name = path.file_name().expect("a name").to_string_lossy().into_owned();
         assert!(workflow.contains(&name), "nobody uses {name}");

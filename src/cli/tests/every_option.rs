@@ -7,12 +7,10 @@ use super::options_kept::{ATTACH, INTERLEAVED, Kept, REAL, Sample, all_samples, 
 use crate::{
     cli::{
         Cli, ClusterCommand, Command,
-        commands::{plan::PlanCommand, replay::stored, test::TestArgs},
+        applicable::{is_about_execution, is_about_output},
+        commands::running::{plan::PlanCommand, replay::stored, test::TestArgs},
         parse_from,
-        parsing::{
-            applicable::{is_about_execution, is_about_output},
-            defaults::{self, environment::variable, tests::command_line},
-        },
+        parsing::defaults::{self, environment::variable, tests::command_line},
     },
     commands::clusters::options::ClusterOptions,
     failure::{Exit, Failure},
@@ -53,7 +51,10 @@ fn effect(command: Command) -> Result<String, Failure> {
     let of_plan = |plan: Plan| format!("{plan:?}");
     Ok(match command {
         Command::Test(args) => {
-            format!("{:?}", (tested_plan(&args)?, args.rotate_keys, &args.runs_dir))
+            format!(
+                "{:?}",
+                (tested_plan(&args)?, args.output_options(), args.rotate_keys, &args.runs_dir)
+            )
         }
         Command::Plan(args) => {
             let PlanCommand::Draw(args) = args.command else { panic!("not plan draw") };

@@ -3,6 +3,6 @@
 mod bounded;
 pub mod documented;
 mod every_option;
-mod night_matrix;
+pub mod night_matrix;
 mod options_kept;
 mod repeated;

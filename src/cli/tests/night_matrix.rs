@@ -1,10 +1,29 @@
 //! Tests the matrix of a night with the flags that a user can type.
 
-use crate::cli::commands::searching::nightly::read_test_flags;
-use campaigns::nightly::{
-    NightSettings,
-    matrix::{Matrix, Tried, combine, replay_flags},
+use crate::cli::parsing::{
+    night_settings,
+    test_flags::{self, Use},
 };
+use campaigns::{
+    CampaignError,
+    nightly::{
+        self, NightSettings,
+        matrix::{Matrix, Tried},
+        replay_flags,
+    },
+};
+use plan::Plan;
+
+/// Parses the settings and returns their tests, as `nightly` does.
+pub fn combine(settings: &NightSettings, seed: u64) -> Result<Matrix, CampaignError> {
+    nightly::combine(settings, seed, &night_settings::for_tests(settings, Use::Planning)?)
+}
+
+/// Returns the plan of a command line that begins with `test`.
+pub fn plan_of_command(words: &[String]) -> Plan {
+    let test = test_flags::parse(&words[1..], Use::Planning).expect("accepted");
+    test.plan(test.config.seed).expect("a plan")
+}
 
 fn settings(lines: &str) -> NightSettings {
     toml::from_str(lines).expect("settings")
@@ -25,7 +44,7 @@ fn what_no_run_would_use_is_rejected() {
         ("sweep = true\ntargets = ['embedded --client-command a']".into(), "--client-command"),
         (format!("sweep = true\ntargets = ['{real} --set storage.enable-ttl=true']"), "enable-ttl"),
     ] {
-        let error = combine(&settings(&lines), 1, &read_test_flags).expect_err(&lines);
+        let error = combine(&settings(&lines), 1).expect_err(&lines);
         assert!(error.to_string().contains(named), "{error}");
     }
 }
@@ -33,12 +52,12 @@ fn what_no_run_would_use_is_rejected() {
 #[test]
 #[ignore = "long: builds the whole nightly matrix several times"]
 fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
-    let matrix = combine(&NightSettings::default(), 7, &read_test_flags).expect("possible");
+    let matrix = combine(&NightSettings::default(), 7).expect("possible");
     assert_eq!(matrix.cells.len(), 2 * NightSettings::default().nemeses.len() * 2 * 2 * 2);
     assert!(matrix.impossible.is_empty(), "{:?}", matrix.impossible);
-    let again = combine(&NightSettings::default(), 7, &read_test_flags).expect("possible");
+    let again = combine(&NightSettings::default(), 7).expect("possible");
     assert_eq!(again.cells, matrix.cells);
-    let other = combine(&NightSettings::default(), 8, &read_test_flags).expect("possible");
+    let other = combine(&NightSettings::default(), 8).expect("possible");
     let labels = |matrix: &Matrix| -> Vec<String> {
         matrix.cells.iter().map(|cell| cell.label.clone()).collect()
     };
@@ -48,7 +67,7 @@ fn the_default_matrix_is_possible_and_the_seed_decides_its_order() {
 
 #[test]
 fn the_first_cells_already_use_every_value() {
-    let cells = combine(&NightSettings::default(), 3, &read_test_flags).expect("possible").cells;
+    let cells = combine(&NightSettings::default(), 3).expect("possible").cells;
     let most = NightSettings::default().nemeses.len();
     for (axis, (flag, values)) in NightSettings::default().axes().into_iter().enumerate() {
         for (at, value) in values.iter().enumerate() {
@@ -61,15 +80,14 @@ fn the_first_cells_already_use_every_value() {
 #[test]
 #[ignore = "long: builds the whole nightly matrix several times"]
 fn cells_that_earlier_nights_ran_come_last_and_the_seed_decides_between_equals() {
-    let mut matrix = combine(&NightSettings::default(), 3, &read_test_flags).expect("possible");
+    let mut matrix = combine(&NightSettings::default(), 3).expect("possible");
     let drawn = matrix.cells.clone();
     matrix.least_tried_first(3, &Tried::new());
     assert_eq!(matrix.cells, drawn, "nothing was tried yet");
     // Five nights of 60 cells, and then one that has room for the rest.
     let mut tried = Tried::new();
     for seed in 0..6 {
-        let mut night =
-            combine(&NightSettings::default(), seed, &read_test_flags).expect("possible");
+        let mut night = combine(&NightSettings::default(), seed).expect("possible");
         night.least_tried_first(seed, &tried);
         for cell in &night.cells[..drawn.len().min(60)] {
             *tried.entry(cell.label.clone()).or_default() += 1;
@@ -82,7 +100,7 @@ fn cells_that_earlier_nights_ran_come_last_and_the_seed_decides_between_equals()
 #[test]
 fn a_value_whose_runs_still_gain_something_comes_again_sooner() {
     let settings = NightSettings::default();
-    let matrix = combine(&settings, 3, &read_test_flags).expect("possible");
+    let matrix = combine(&settings, 3).expect("possible");
     let nemeses = &settings.nemeses;
     let split = nemeses.iter().position(|name| name == "split").expect("a nemesis");
     let times_of_split = |gain: f64| {
@@ -105,7 +123,7 @@ fn a_value_may_bring_flags_of_its_own() {
         "workloads = [\"register --keys 3\"]\nnemeses = [\"none\"]\ntargets = [\"embedded --defect cas-race\"]\n\
          profiles = [\"tikv --time 90\"]\nclients = [\"direct\"]",
     );
-    let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
+    let cells = combine(&settings, 1).expect("possible").cells;
     assert_eq!(cells.len(), 1);
     assert_eq!(cells[0].label, "register-keys-3.none.embedded-defect-cas-race.tikv-time-90.direct");
     assert_eq!(cells[0].time_ms, 90_000);
@@ -117,10 +135,10 @@ fn a_cell_leaves_out_the_flags_that_only_others_can_use() {
         "workloads = ['register --failover-max 9 --keys 3']\nnemeses = ['none', 'kill-one']\n\
          targets = ['embedded']\nprofiles = ['fast']\nclients = ['direct']",
     );
-    for cell in combine(&settings, 1, &read_test_flags).expect("possible").cells {
+    for cell in combine(&settings, 1).expect("possible").cells {
         let command = cell.arguments.join(" ");
         assert_eq!(command.contains("--failover-max 9"), command.contains("kill-one"), "{command}");
-        assert_eq!(read_test_flags(&cell.arguments).expect(&command).untested(), []);
+        assert_eq!(plan_of_command(&cell.arguments).untested(), []);
     }
 }
 
@@ -128,7 +146,7 @@ fn a_cell_leaves_out_the_flags_that_only_others_can_use() {
 fn a_sweep_has_the_upgrade_that_its_target_names() {
     let target = "binaries --tikv-server /bin/false --pd-server /bin/false --upgrade-to /bin/true";
     let settings = settings(&format!("sweep = true\ntargets = ['{target}']"));
-    let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
+    let cells = combine(&settings, 1).expect("possible").cells;
     let upgrade = cells.iter().find(|cell| cell.plan.config.nemesis.faults == ["rolling-upgrade"]);
     assert!(!upgrade.expect("a probe").plan.faults.is_empty());
 }
@@ -138,7 +156,7 @@ fn a_client_may_be_a_program() {
     let settings = settings(
         "nemeses = [\"none\"]\nclients = [\"direct\", \"--client-command 'python3 worker.py it'\"]",
     );
-    let cells = combine(&settings, 1, &read_test_flags).expect("possible").cells;
+    let cells = combine(&settings, 1).expect("possible").cells;
     let command = "python3 worker.py it".to_owned();
     let with_it = cells.iter().filter(|cell| cell.arguments.contains(&command)).count();
     assert_eq!(with_it * 2, cells.len());
@@ -148,14 +166,14 @@ fn a_client_may_be_a_program() {
 fn what_some_combinations_cannot_is_said_and_what_none_can_is_refused() {
     let mut some = NightSettings { profiles: vec!["fast".into()], ..NightSettings::default() };
     some.targets = vec!["embedded".into(), "embedded --stores 3 --replicas 3".into()];
-    let matrix = combine(&some, 1, &read_test_flags).expect("possible");
+    let matrix = combine(&some, 1).expect("possible");
     assert!(!matrix.impossible.is_empty(), "raising the replicas needs five stores");
     assert!(matrix.impossible.iter().all(|(label, _)| label.contains("stores-3")));
     for (lines, named) in [
         ("nemeses = [\"earthquake\"]", "earthquake"),
         ("workloads = [\"ycsb-a --no-such-flag\"]", "--no-such-flag"),
     ] {
-        let refused = combine(&settings(lines), 1, &read_test_flags).expect_err("refused");
+        let refused = combine(&settings(lines), 1).expect_err("refused");
         assert!(refused.to_string().contains(named), "{refused}");
     }
 }
@@ -164,8 +182,10 @@ fn what_some_combinations_cannot_is_said_and_what_none_can_is_refused() {
 fn a_plan_is_left_out_unless_the_settings_name_its_program_hosts_and_commands() {
     let night = |settings: &str, test: &str| {
         let words = shlex::split(test).expect("closed quotes");
-        let config = read_test_flags(&words).expect("a test").config;
-        replay_flags(&self::settings(settings), &config, &read_test_flags)
+        let config = plan_of_command(&words).config;
+        let settings = self::settings(settings);
+        let parsed = night_settings::for_tests(&settings, Use::Planning).expect("small settings");
+        replay_flags(&settings, &config, &parsed)
     };
     let attach = "attach --pd 127.0.0.1:1 --allow-faults";
     let killing = "--kill-command 'kill {store}' --start-command 'start {store}'";
@@ -202,12 +222,29 @@ fn the_value_at_fault_is_blamed_in_one_line() {
     ] {
         let mut file: toml::Table = "nemeses = ['none']".parse().expect("TOML");
         file.insert(key.into(), vec![value].into());
-        let error = combine(&settings(&file.to_string()), 1, &read_test_flags)
-            .expect_err(value)
-            .to_string();
+        let error = combine(&settings(&file.to_string()), 1).expect_err(value).to_string();
         assert!(
             error.starts_with(&format!("the {flag} {value:?} ")) && !error.contains('\n'),
             "{error}"
         );
     }
+}
+
+#[test]
+fn a_value_with_an_unexpected_word_is_shown_only_up_to_its_command() {
+    for value in ["--client-command env secret", "--client-command worker --token=secret"] {
+        let settings = settings(&format!("nemeses = ['none']\nclients = ['{value}']"));
+        let error = combine(&settings, 1).expect_err(value).to_string();
+        assert!(error.starts_with("the client \"--client-command…\" "), "{error}");
+        assert!(!error.contains("secret"), "{error}");
+    }
+}
+
+#[test]
+fn settings_beyond_a_limit_are_rejected_before_anything_is_parsed() {
+    // Parsing this value would print the help and end the process.
+    let values = |count| vec!["--help".to_owned(); count];
+    let settings =
+        NightSettings { workloads: values(500), clients: values(400), ..Default::default() };
+    assert!(matches!(combine(&settings, 1), Err(CampaignError::Malformed(_))));
 }

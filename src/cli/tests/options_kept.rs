@@ -3,11 +3,15 @@
 //!
 //! The flags come from clap, so [`SAMPLES`] needs a row only for one that has conditions.
 
-use super::repeated::spellings;
-use crate::cli::{Cli, Command, commands::searching::nightly::read_test_flags, parse_from};
-use Kept::{InExecution, InFile, OnlyByTest, Untried};
-use campaigns::nightly::{NightSettings, Span, matrix};
+use super::{night_matrix::combine, repeated::spellings};
+use crate::cli::{Cli, Command, parse_from};
+use Kept::{InExecution, InFile, InOutput, OnlyByTest, Untried};
+use campaigns::{
+    attempts::Handover,
+    nightly::{NightSettings, Span},
+};
 use clap::CommandFactory;
+use harness::OutputOptions;
 use plan::{Execution, Plan};
 use std::{collections::BTreeMap, fs, path::Path};
 use tempfile::TempDir;
@@ -19,6 +23,8 @@ pub(super) enum Kept {
     InFile,
     /// In the plan, but never in its file.
     InExecution,
+    /// In the options of the output, and not in the plan.
+    InOutput,
     /// It is not about one plan, and a nightly run rejects it.
     OnlyByTest,
     /// It needs tiup or Kubernetes, so it is only tried on the embedded cluster, which refuses it.
@@ -49,9 +55,9 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--client tikv-client-stock", "", InFile),
     ("--client-command 'worker a;b'", "", InFile),
     ("--clock-drift 30", "--nemesis clock-skew", InFile),
-    ("--counterexamples-max 1", "", InExecution),
+    ("--counterexamples-max 1", "", InOutput),
     ("--defect stale-read", "", InFile),
-    ("--details", "", InExecution),
+    ("--details", "", InOutput),
     ("--fail-fast", "", InExecution),
     ("--failover-max 10s", "", InFile),
     ("--failpoint 'on_handle_apply=5%sleep(100)'", REAL, InFile),
@@ -61,15 +67,15 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
         "--target binaries --tikv-server /bin/false --pd-server /bin/false --workload bank",
         InFile,
     ),
-    ("--history-segment 1", "", InExecution),
-    ("--json", "", InExecution),
+    ("--history-segment 1", "", InOutput),
+    ("--json", "", InOutput),
     ("--keep-keys", ATTACH, InFile),
     ("--key other", TLS, InFile),
     ("--kill-command other{store}", COMMANDS, InFile),
     ("--lie stale-read", "", InFile),
-    ("--live 127.0.0.1:0", "", InExecution),
+    ("--live 127.0.0.1:0", "", InOutput),
     ("--max-txn-length 9", "--workload append", InFile),
-    ("--metrics 127.0.0.1:0", "", InExecution),
+    ("--metrics 127.0.0.1:0", "", InOutput),
     ("--name other", "", InFile),
     ("--nemesis kill-one", "", InFile),
     ("--network proxy", "", InFile),
@@ -82,7 +88,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--pd-count 3", "", InFile),
     ("--pd-port 4000", "", InFile),
     ("--pd-server /bin/true", REAL, InFile),
-    ("--per-key", "", InExecution),
+    ("--per-key", "", InOutput),
     ("--prefix 'p;q/'", "", InFile),
     ("--read-paths backup", INTERLEAVED, InFile),
     ("--read-staleness 1500ms", BANK, InFile),
@@ -172,12 +178,17 @@ pub(super) fn all_samples() -> (Vec<Sample>, TempDir) {
 
 /// Returns the plan that `test` makes of these flags. The seed applies unless they have one.
 pub(super) fn plan_of_test(flags: &[String], seed: u64) -> Plan {
+    run_of_test(flags, seed).0
+}
+
+/// Returns that plan, and the options of its output.
+fn run_of_test(flags: &[String], seed: u64) -> (Plan, OutputOptions) {
     let words = ["jepsen-tikv", "test"].into_iter().chain(flags.iter().map(String::as_str));
     let parsed = parse_from(words).unwrap_or_else(|failure| panic!("{flags:?}: {failure}"));
     let Command::Test(mut args) = parsed.command else { panic!("{flags:?}") };
     args.seed.get_or_insert(seed);
     let plan = args.config().and_then(|config| args.plan(config));
-    plan.unwrap_or_else(|failure| panic!("{flags:?}: {failure}"))
+    (plan.unwrap_or_else(|failure| panic!("{flags:?}: {failure}")), args.output_options())
 }
 
 fn joined(words: &[String]) -> String {
@@ -199,18 +210,22 @@ fn every_option_reaches_the_plan_its_file_the_printed_command_and_a_subprocess()
         Plan::read(file).unwrap_or_else(|error| panic!("{error}"))
     };
     for Sample { flag, with, without, kept } in samples.iter().filter(|it| it.kept != OnlyByTest) {
-        let (plan, other) = (plan_of_test(with, 1), plan_of_test(without, 1));
-        assert_ne!(plan, other, "{flag} is not in the plan");
+        let (plan, options) = run_of_test(with, 1);
+        let (other, other_options) = run_of_test(without, 1);
+        assert_eq!(plan != other, *kept != InOutput, "whether {flag} is in the plan");
+        assert_eq!(options != other_options, *kept == InOutput, "whether {flag} is in the options");
         assert_eq!(stored(&other, &file) != stored(&plan, &file), *kept == InFile, "{flag}");
 
-        let unstored = serde_json::to_string(&plan.unstored()).expect("JSON");
-        let received = Plan::read_whole(&file, serde_json::from_str(&unstored).expect("JSON"));
+        let sent = serde_json::to_string(&Handover { unstored: plan.unstored(), options });
+        let handover: Handover = serde_json::from_str(&sent.expect("JSON")).expect("JSON");
+        assert_eq!(handover.options, options, "{flag} does not reach a subprocess");
+        let received = Plan::read_whole(&file, handover.unstored);
         assert_eq!(received.expect(flag), plan, "{flag} does not reach a subprocess");
         assert_eq!(plan.redrawn(plan.config.clone()).expect(flag), plan, "{flag} is not redrawn");
 
         let printed = shlex::split(&plan.command_line().expect(flag)).expect("closed quotes");
         let [repeated, plan] = [plan_of_test(&printed[2..], 0), plan].map(|mut it| {
-            // A repetition may have another directory, and be watched differently.
+            // A repetition may have another directory, and stop at another time.
             (it.config.name, it.execution) = (String::new(), Execution::default());
             it
         });
@@ -227,14 +242,14 @@ fn a_cell_of_the_matrix_has_the_plan_of_test_or_is_rejected() {
         let workloads = vec![joined(&with)];
         let settings =
             NightSettings { workloads, nemeses, targets, profiles, clients, ..settings() };
-        let matrix = matrix::combine(&settings, 1, &read_test_flags);
+        let matrix = combine(&settings, 1);
         // A cell's seed follows from that of the nightly run.
         if kept == OnlyByTest || flag == "--seed" {
             assert!(matrix.expect_err(flag).to_string().contains(flag), "{flag}");
             continue;
         }
         let [cell] = &matrix.expect(flag).cells[..] else { panic!("{flag}") };
-        assert_eq!(cell.plan, plan_of_test(&with, cell.seed), "{flag}");
+        assert_eq!((cell.plan.clone(), cell.options), run_of_test(&with, cell.seed), "{flag}");
         assert_eq!(cell.plan, plan_of_test(&cell.arguments[1..], 0), "{flag}");
     }
 }
@@ -248,8 +263,8 @@ fn an_option_of_a_target_reaches_the_probes_or_is_refused() {
         NightSettings { targets: vec![target], sweep: Some(true), ..settings() }
     };
     let probes = |flags: &[String]| {
-        let cells = matrix::combine(&sweep(flags), 1, &read_test_flags).ok()?.cells;
-        Some(cells.into_iter().map(|it| it.plan).collect::<Vec<_>>())
+        let cells = combine(&sweep(flags), 1).ok()?.cells;
+        Some(cells.into_iter().map(|cell| (cell.plan, cell.options)).collect::<Vec<_>>())
     };
     let ((samples, _dir), mut known) = (samples(), BTreeMap::new());
     for Sample { flag, with, without, .. } in samples {

@@ -3,10 +3,7 @@
 //! The flags come from clap, so a new one takes part without a change here.
 //! `FLAG_COMBINATIONS=10000` tries more combinations.
 
-use crate::cli::{
-    Cli, Command,
-    parsing::{applicable, running::Running},
-};
+use crate::cli::{Cli, Command, applicable, running::Running};
 use clap::{Arg, CommandFactory, FromArgMatches};
 use plan::Plan;
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};

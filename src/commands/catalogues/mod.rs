@@ -2,3 +2,4 @@
 
 pub mod defects;
 pub mod nemeses;
+pub mod shell;

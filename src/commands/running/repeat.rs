@@ -35,7 +35,13 @@ pub fn replay(args: &ReplayArgs) -> Result<Exit, Failure> {
         ));
     }
     let Some(times) = args.times else {
-        return run(&UserRun { plan, survey, options, from: Some(&args.run), runs_dir: &args.runs_dir });
+        return run(&UserRun {
+            plan,
+            survey,
+            options,
+            from: Some(&args.run),
+            runs_dir: &args.runs_dir,
+        });
     };
     plan.warn_of_aims();
     ending(campaigns::replay::many(&plan, &survey, &args.run, times, &args.runs_dir))
@@ -51,12 +57,12 @@ pub fn simulate(args: &SimulateArgs) -> Result<Exit, Failure> {
     let (plan, shard, dir) = (args.plan()?, args.shard.unwrap_or_default(), &args.test.runs_dir);
     let Some(runs) = args.runs else {
         return run(&UserRun {
-                plan,
-                survey: Survey::default(),
-                options: args.test.output_options(),
-                from: args.plan.as_deref(),
-                runs_dir: dir,
-            });
+            plan,
+            survey: Survey::default(),
+            options: args.test.output_options(),
+            from: args.plan.as_deref(),
+            runs_dir: dir,
+        });
     };
     plan.warn_of_aims();
     ending(campaigns::replay::seeds(&plan, args.plan.is_none(), runs, shard, dir))

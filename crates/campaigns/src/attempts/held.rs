@@ -88,7 +88,8 @@ impl HeldCluster {
         process.send(&request)?;
         let exit_code_file = request.exit_code_file();
         let child = &mut process.child;
-        let ended = children.await_end(child, &request.output, run.time_max, Some(&exit_code_file))?;
+        let ended =
+            children.await_end(child, &request.output, run.time_max, Some(&exit_code_file))?;
         let _ = std::fs::remove_file(exit_code_file);
         if let Some(repeated) = &mut self.repeated {
             repeated.is_running = std::fs::remove_file(request.cluster_kept_file()).is_ok();
@@ -159,7 +160,9 @@ impl Subprocess {
         line.push(b'\n');
         match self.requests.write_all(&line) {
             // A broken pipe means that the process has exited, and its output has the reason.
-            Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(not_started(request, &error)),
+            Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+                Err(not_started(request, &error))
+            }
             _ => Ok(()),
         }
     }

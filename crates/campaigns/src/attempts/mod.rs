@@ -14,10 +14,10 @@ mod repetition;
 pub(crate) mod sought;
 mod streak;
 
-pub use planned_run::Handover;
-pub(crate) use planned_run::{PlannedRun, time_max};
 pub(crate) use other_build::on_build;
 pub(crate) use other_settings::OtherSettings;
+pub use planned_run::Handover;
+pub(crate) use planned_run::{PlannedRun, time_max};
 pub(crate) use sought::Sought;
 pub(crate) use streak::Streak;
 

@@ -5,22 +5,15 @@
 
 use super::{Space, Sweep, sweep::ROUNDS};
 use crate::{
-    CampaignError,
+    CampaignError, Rejection, RequestedTest,
     known::{REPEATS, Reproducer},
 };
 use findings::known;
-use plan::{
-    Plan,
-    config::{TargetConfig, UserCommand},
-};
+use plan::{Plan, config::UserCommand};
 use targets::{preflight::survey::surveyed, servers::has_failpoints};
 
 /// Without failpoints such a plan runs, but says nothing about its bug if it passes.
 const NEEDS_FAILPOINTS: &str = "its plan needs a build with failpoints";
-
-/// Parses a command line that begins with `test`.
-/// A plan that needs a client program gets `client`.
-type Read<'a> = &'a dyn Fn(&[String]) -> Result<Plan, String>;
 
 /// A bug that was declared fixed.
 #[derive(Debug, Clone)]
@@ -31,16 +24,17 @@ pub struct Fix {
 }
 
 impl Fix {
-    /// Prepares the test of a registered bug. `read` parses a command line that begins with `test`.
+    /// Prepares the test of a registered bug. A plan that needs a client program gets `client`.
+    /// `requested` is needed if the bug's [`Reproducer`] is flags, and is what they ask for on this target.
     pub fn new(
         name: &str,
         space: &Space,
         client: Option<UserCommand>,
         seed: u64,
-        read: Read<'_>,
+        requested: Option<&Result<RequestedTest, Rejection>>,
     ) -> Result<Self, CampaignError> {
         let bug = Self::registered(name)?;
-        let plan = plan(bug, space, seed, read).and_then(|plan| with_client(plan, client));
+        let plan = plan(bug, space, seed, requested).and_then(|plan| with_client(plan, client));
         Ok(Self { bug, plan })
     }
 
@@ -65,26 +59,22 @@ impl Fix {
     }
 }
 
-fn plan(bug: &str, space: &Space, seed: u64, read: Read<'_>) -> Result<Plan, String> {
+fn plan(
+    bug: &str,
+    space: &Space,
+    seed: u64,
+    requested: Option<&Result<RequestedTest, Rejection>>,
+) -> Result<Plan, String> {
     let reproducer = Reproducer::of(bug).ok_or("no plan shows it")?;
     if !space.target.capabilities().controls_tikv() {
         return Err("its plan needs --target binaries".into());
     }
     let mut plan = match reproducer {
         Reproducer::Plan(text) => Plan::parse(text.as_bytes())?,
-        Reproducer::Flags(flags) => {
-            let mut words =
-                shlex::split(&format!("test {flags} --seed {seed}")).unwrap_or_default();
-            // Some flags are rejected without real TiKV.
-            if let TargetConfig::Binaries(programs) = &space.target {
-                words.extend([
-                    "--target=binaries".to_owned(),
-                    format!("--tikv-server={}", programs.tikv_server.display()),
-                    format!("--pd-server={}", programs.pd_server.display()),
-                ]);
-            }
-            read(&words)?
-        }
+        Reproducer::Flags(_) => match requested.ok_or("its flags were not parsed")? {
+            Ok(test) => test.plan(seed).map_err(|error| error.to_string())?,
+            Err(rejection) => return Err(rejection.to_string()),
+        },
         Reproducer::Probe(name) => {
             let sweep = Sweep::new(seed, space, "");
             let probes = if name == ROUNDS { sweep.later(0..1) } else { sweep.first_pass() };
@@ -141,7 +131,7 @@ mod tests {
         let binaries =
             plan::config::BinariesConfig { tikv_server: "/bin/true".into(), ..Default::default() };
         let space = crate::fuzz::fixtures::real(binaries);
-        let why_not = |bug| plan(bug, &space, 1, &|_| Err(String::new())).err();
+        let why_not = |bug| plan(bug, &space, 1, None).err();
         assert_eq!(why_not("merged-gets").as_deref(), Some(NEEDS_FAILPOINTS));
         assert_eq!(why_not("destroy-races-with-split"), None);
         assert_eq!(why_not("follower-read-index-panic"), None);

@@ -25,7 +25,7 @@ pub fn list(request: &Request<'_>, mut matrix: Matrix) -> Result<CommandEnd, Cam
         past: &stored.past,
         bugs: &stored.store.bugs,
         failing: &FailingPlans::of(&options.out),
-        read: request.read,
+        parsed: request.parsed,
     };
     let (mut agenda, _) = sources.agenda()?;
     preparation::set_jobs(&mut agenda, &matrix, options);

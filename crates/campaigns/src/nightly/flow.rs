@@ -12,10 +12,7 @@ use super::{
     },
     request::Request,
     scheduling::{agenda::Sources, client_tests, known_bugs, night::Night, open_bugs, preparation},
-    settings::{
-        NightlyOptions,
-        matrix::{self, Matrix, ReadPlan},
-    },
+    settings::{NightlyOptions, ParsedSettings, cells, matrix::Matrix},
     start,
     steps::Steps,
     triage::Triage,
@@ -28,9 +25,9 @@ use std::sync::Arc;
 use targets::undo::heal;
 
 /// Runs a night, or resumes the last one.
-pub fn run(options: &NightlyOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
+pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandEnd, CampaignError> {
     let attempts = Attempts::new()?;
-    let (request, matrix) = Request::accept(options, read)?;
+    let (request, matrix) = Request::accept(options, parsed)?;
     if options.dry_run {
         return dry_run::list(&request, matrix);
     }
@@ -69,7 +66,7 @@ fn open(request: &Request<'_>, matrix: Matrix, nights: &Nights) -> Result<Result
     results.matrix = if header.seed == request.seed && header.settings == options.settings {
         matrix
     } else {
-        matrix::combine(&header.settings, header.seed, request.read)?
+        cells::combine(&header.settings, header.seed, request.parsed)?
     };
     Ok(results)
 }
@@ -91,7 +88,7 @@ fn plan_tests(
         past: &results.past,
         bugs: &results.store.bugs,
         failing: &FailingPlans::of(results.nights()),
-        read: request.read,
+        parsed: request.parsed,
     };
     let (mut agenda, skipped) = sources.agenda()?;
     results.skipped = skipped;
@@ -103,7 +100,8 @@ fn plan_tests(
 fn prepare_triage(request: &Request<'_>, results: &mut Results) -> Triage {
     let mut triage = Triage::new(&results.folder);
     if let Some(baseline) = &request.options.baseline
-        && let Err(sentence) = triage.set_baseline(baseline, request.read)
+        && let Some(parsed) = &request.parsed.baseline
+        && let Err(sentence) = triage.set_baseline(baseline, parsed)
     {
         text::note(format_args!("warning: {sentence}"));
         results.notes.push(sentence);

@@ -37,7 +37,13 @@ mod triage;
 mod views;
 
 pub use flow::run;
-pub use merge::{MergeOptions, merge_shards};
-pub use migrate::has_old_secrets;
-pub use settings::{ChosenSettings, GivenTarget, NightSettings, NightlyOptions, Span, matrix};
+pub use merge::{Merge, MergeOptions, NightlyShards, SeedShards};
+pub use migrate::{has_old_secrets, may_resume_matrix};
+pub use settings::{
+    ChosenSettings, GivenTarget, NightSettings, NightlyOptions, ParsedCommand, ParsedSettings,
+    ParsedTarget, Span, TargetPlan,
+    cells::{Combination, IssueRun, combine},
+    matrix,
+    targets::replay_flags,
+};
 pub use views::page::{is_artifact, night_at, page_of, write_page};

@@ -5,11 +5,8 @@ use super::{
     records::header::NightHeader,
     scheduling::triage_queue,
     settings::{
-        NightlyOptions,
-        matrix::{self, Matrix, ReadPlan},
-        named_files::NamedFiles,
-        targets::Targets,
-        unused_flags,
+        NightlyOptions, ParsedSettings, cells, matrix::Matrix, named_files::NamedFiles,
+        targets::Targets, unused_flags,
     },
 };
 use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
@@ -20,25 +17,25 @@ pub struct Request<'a> {
     pub options: &'a NightlyOptions,
     pub seed: u64,
     pub targets: Targets,
-    pub read: ReadPlan<'a>,
+    pub parsed: &'a ParsedSettings,
 }
 
 impl<'a> Request<'a> {
     /// Rejects options that cannot be run. Returns the request and its tests.
     pub fn accept(
         options: &'a NightlyOptions,
-        read: ReadPlan<'a>,
+        parsed: &'a ParsedSettings,
     ) -> Result<(Self, Matrix), CampaignError> {
         let seed = options.seed.unwrap_or_else(|| u64::from(rand::random::<u32>()));
         NamedFiles::of(&options.settings)?;
         reject_unused_baseline(options)?;
-        let matrix = matrix::combine(&options.settings, seed, read)?;
+        let matrix = cells::combine(&options.settings, seed, parsed)?;
         for bug in &options.fixed {
             Fix::registered(bug)?;
         }
         warn_of_watched_rounds(&matrix);
-        let targets = Targets::of(&options.settings, read);
-        Ok((Self { options, seed, targets, read }, matrix))
+        let targets = Targets::of(&options.settings, parsed);
+        Ok((Self { options, seed, targets, parsed }, matrix))
     }
 
     /// Returns a stored header with the arguments of the user's commands again, which plans need.
@@ -52,7 +49,7 @@ impl<'a> Request<'a> {
     pub fn builds(&self, matrix: &Matrix) -> Result<Builds, CampaignError> {
         let mut all = Builds::default();
         let mut seen = BTreeSet::new();
-        let of_issues = matrix::known_tests(&self.options.settings, 0, self.read)?;
+        let of_issues = cells::known_tests(&self.options.settings, 0, self.parsed)?;
         for test in matrix.tests().chain(of_issues) {
             let client = test.cell.plan.config.workload.client_words();
             if seen.insert((self.targets.subject(&test), client)) {
@@ -82,7 +79,7 @@ fn reject_unused_baseline(options: &NightlyOptions) -> Result<(), CampaignError>
 
 fn warn_of_watched_rounds(matrix: &Matrix) {
     let mut rounds = matrix.rounds.iter().flat_map(Series::planned);
-    if rounds.any(|round| round.cell.plan.execution.is_watched()) {
+    if rounds.any(|round| round.cell.options.is_watched()) {
         text::note("warning: with --live or --metrics, each round starts a new cluster");
     }
 }

@@ -3,7 +3,10 @@
 
 use super::{
     MergeOptions, load,
-    merge::{merged, shards::ShardNight},
+    merge::{
+        merged,
+        shards::{ShardNight, Shards},
+    },
     records::{
         clock,
         folders::{self, JOURNAL},
@@ -112,17 +115,19 @@ fn any_night() -> impl Strategy<Value = Night> {
     (0..2_u8, vec(job, 2)).prop_map(|(build, jobs)| Night { build, jobs })
 }
 
-fn read(_: &[String]) -> Result<Plan, String> {
+fn short_plan() -> Plan {
     let mut config = Config { time_ms: 1_000, ..Config::default() };
     config.nemesis.faults.clear();
-    Plan::draw(config).map_err(|it| it.to_string())
+    Plan::draw(config).expect("a plan")
+}
+
+fn parse(settings: &NightSettings) -> super::ParsedSettings {
+    super::settings::fixtures::all_as(settings, &short_plan().config)
 }
 
 /// A standard test, two probes, and two groups of two rounds.
 fn matrix() -> Matrix {
-    let test = |label: String, role| {
-        Test::of_plan(label, Step::new(role, TARGET), read(&[]).expect("a plan"))
-    };
+    let test = |label: String, role| Test::of_plan(label, Step::new(role, TARGET), short_plan());
     let probes = ["a", "b"].map(|it| test(it.into(), Role::Probe { name: it.into() }));
     let standard = test("standard".into(), Role::StandardTest);
     let mut matrix = Matrix::of_probes(probes.into_iter().chain([standard]).map(Ok));
@@ -169,7 +174,9 @@ impl World {
             ShardNight::new(folder, journal, &args.out).expect("readable")
         };
         let shards = all.iter().filter_map(|it| all_in(&self.out(*it)).pop()).map(open).collect();
-        match merged(shards, &args, clock::now(), &|_| Ok(matrix())) {
+        let now = clock::now();
+        let shards = Shards::of(shards, &args.out, now);
+        match shards.and_then(|shards| merged(shards, &args, now, &|_| Ok(matrix()))) {
             Err(CampaignError::NoShards) => None,
             results => Some(outputs::write(&results.expect("merged")).expect("written")),
         }
@@ -198,7 +205,7 @@ impl World {
             recorder::ended(&mut results, row).expect("recorded");
         }
         let Results { journal, matrix, past, folder, .. } = &results;
-        let mut agenda = agenda((&journal.header, &journal.rows), matrix, (past, &args.out), &read);
+        let mut agenda = agenda((&journal.header, &journal.rows), matrix, (past, &args.out), parse);
         let (evidence, results) = (Evidence::of(folder, journal), RefCell::new(results));
         for number in 0.. {
             let Some(test) = agenda.next(0, 0).expect("planned") else { break };
@@ -226,8 +233,7 @@ impl World {
         let _ = fs::remove_dir_all(&folder);
         recorder::begun(&mut results.borrow_mut(), &row).expect("recorded");
         let files = RunDirectory::create(&folder, "run").expect("created");
-        fs::write(files.plan(), read(&[]).expect("a plan").to_json().expect("JSON"))
-            .expect("written");
+        fs::write(files.plan(), short_plan().to_json().expect("JSON")).expect("written");
         survives(Moment::Running)?;
 
         let mut judged = Verdict::of_nothing("");
@@ -250,7 +256,7 @@ impl World {
         let mut record = record(judged.findings.clone());
         let is_undecided = run == Run::UndecidedAudit && row.step.is_round();
         record.undecided_audit = is_undecided.then(|| "why".into());
-        row.add_verdict(record, &read(&[]).expect("a plan"));
+        row.add_verdict(record, &short_plan());
         let kept = evidence.keep(&files, &mut row, |row| {
             if run == Run::Failed {
                 recorder::found(&mut results.borrow_mut(), row)?;

@@ -58,7 +58,10 @@ pub fn prepare(config: &mut Config, part_ms: u64) -> Result<(), CampaignError> {
 
 /// Returns the plans of the parts. They are equally long, since a short last one would test too
 /// little.
-pub fn plans(plan: &Plan, part_ms: u64) -> impl Iterator<Item = Result<Plan, plan::PlanError>> + use<> {
+pub fn plans(
+    plan: &Plan,
+    part_ms: u64,
+) -> impl Iterator<Item = Result<Plan, plan::PlanError>> + use<> {
     let count = count(plan, part_ms);
     // Each part would copy the whole schedule.
     let mut plan = plan.clone();

@@ -129,7 +129,8 @@ impl Series<'_> {
         if !keeps_files {
             std::fs::remove_dir_all(directory.path()).map_err(CampaignError::Io)?;
         }
-        self.runner.block_on(Urgency::Now, delete_keys(&plan.config, self.target, self.progress))?;
+        self.runner
+            .block_on(Urgency::Now, delete_keys(&plan.config, self.target, self.progress))?;
         let allows_faults = self.target.gate().why_closed().is_none();
         Ok(if allows_faults { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
     }

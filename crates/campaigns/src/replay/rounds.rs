@@ -68,7 +68,8 @@ pub fn after_rounds(
     let from = std::fs::canonicalize(from).map_err(CampaignError::Io)?;
     let from = earlier_rounds::run_of(&from);
     let (attempts, original, ledger) = (Attempts::new()?, failure_of(from), Ledger::default());
-    let mut replay = Replay { plan, options, from, runs_dir, attempts, original, ledger, foremost: None };
+    let mut replay =
+        Replay { plan, options, from, runs_dir, attempts, original, ledger, foremost: None };
     // The archive of a reproducer is a run of its own smallest plan.
     let read = |file: &str| Plan::read(&from.join(file)).ok();
     let is_shrunk = from.ends_with(SMALLEST_PLAN)

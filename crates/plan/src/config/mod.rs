@@ -29,7 +29,10 @@ mod workloads;
 pub use access::Access;
 pub use capabilities::TargetCapabilities;
 pub(crate) use choices::is_default;
-pub use choices::{AtomicMode, ClientName, DiskMode, Distribution, GroupsNeeded, Lie, NetworkMode, ReplicaRead, value_name};
+pub use choices::{
+    AtomicMode, ClientName, DiskMode, Distribution, GroupsNeeded, Lie, NetworkMode, ReplicaRead,
+    value_name,
+};
 pub use defaults::FaultTimes;
 pub(crate) use defaults::default_name;
 pub use defects::{DefectSpec, defect_named};

@@ -8,7 +8,11 @@
 mod tests;
 mod validation;
 
-use crate::{Plan, PlanError, definition::{FORMAT, VERSION}, limits, migrate};
+use crate::{
+    Plan, PlanError,
+    definition::{FORMAT, VERSION},
+    limits, migrate,
+};
 use histories::json_numbers::quoted_as_written;
 use run_directory::{
     RunDirectory,

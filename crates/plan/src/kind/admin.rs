@@ -1,6 +1,10 @@
 //! Runs in which clients administer the cluster.
 
-use super::{Admin, RAW_SEQUENCES, RunKind, Traits, interleave, standard::FRUGAL, stored_episodes::{EPISODES_MAX, saved}};
+use super::{
+    Admin, RAW_SEQUENCES, RunKind, Traits, interleave,
+    standard::FRUGAL,
+    stored_episodes::{EPISODES_MAX, saved},
+};
 use crate::episodes::admin::{Fault, STEPS_MAX, Step};
 use crate::{
     Plan,

@@ -1,6 +1,9 @@
 //! Runs whose transactions a scheduler interleaves.
 
-use super::{Interleavings, Reduction, RunKind, SCHEDULE, Traits, stored_episodes::{EPISODES_MAX, saved, shrink_within_run}};
+use super::{
+    Interleavings, Reduction, RunKind, SCHEDULE, Traits,
+    stored_episodes::{EPISODES_MAX, saved, shrink_within_run},
+};
 use crate::episodes::Episode;
 use crate::{
     Plan,

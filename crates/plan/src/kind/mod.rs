@@ -25,7 +25,11 @@ pub use traits::{Reduction, Traits};
 
 pub use crate::run_kind::{Admin, Interleavings, RawSequences, RunKind, StandardTest};
 
-use crate::{Plan, episodes::{Episode, raw::Sequence}, run_kind::ScenarioConfig};
+use crate::{
+    Plan,
+    episodes::{Episode, raw::Sequence},
+    run_kind::ScenarioConfig,
+};
 
 /// The traits of all kinds.
 pub const ALL: [&Traits; 6] =
@@ -59,4 +63,3 @@ impl Plan {
         }
     }
 }
-

@@ -1,6 +1,10 @@
 //! Runs with faults on Raft messages.
 
-use super::{Reduction, RunKind, SCHEDULE, Traits, concurrent, stored_episodes::{EPISODES_MAX, saved}, traits::Found};
+use super::{
+    Reduction, RunKind, SCHEDULE, Traits, concurrent,
+    stored_episodes::{EPISODES_MAX, saved},
+    traits::Found,
+};
 use crate::episodes::fewer_steps;
 use crate::{
     Plan, PlanError,

@@ -1,6 +1,9 @@
 //! Runs of generated sequences of raw calls.
 
-use super::{INTERLEAVINGS, RawSequences, RunKind, Traits, interleave, stored_episodes::{EPISODES_MAX, saved}};
+use super::{
+    INTERLEAVINGS, RawSequences, RunKind, Traits, interleave,
+    stored_episodes::{EPISODES_MAX, saved},
+};
 use crate::episodes::raw::{Format, Sequence, Setup, Step};
 use crate::{
     Plan,

@@ -20,7 +20,10 @@ pub(super) fn shrink_within_run(plan: &mut Plan) {
 }
 
 /// Returns the episodes of the plans that a run saved for its findings.
-pub(super) fn saved<E: Clone>(run: &RunDirectory, listed: fn(&Plan) -> &[E]) -> Result<Vec<E>, PlanError> {
+pub(super) fn saved<E: Clone>(
+    run: &RunDirectory,
+    listed: fn(&Plan) -> &[E],
+) -> Result<Vec<E>, PlanError> {
     let mut episodes = Vec::new();
     for file in (1..).map(|number| run.episode(number)).take_while(|file| file.exists()) {
         episodes.extend_from_slice(listed(&Plan::read(&file)?));

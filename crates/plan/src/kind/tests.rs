@@ -1,5 +1,9 @@
 use super::*;
-use crate::{PlanError, Request, config::{Config, WorkloadName}, episodes::raft::RaftStep};
+use crate::{
+    PlanError, Request,
+    config::{Config, WorkloadName},
+    episodes::raft::RaftStep,
+};
 
 fn requested(request: &Request) -> Result<Plan, PlanError> {
     let mut config = Config::default();

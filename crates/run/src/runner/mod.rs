@@ -21,12 +21,12 @@ mod victims;
 pub use self::cluster::Cluster;
 pub use fitting::FittedPlan;
 
+use self::cluster::{Lifetime, RealCluster};
 use crate::{
     RunError,
     interrupt::{Interrupt, Urgency, protect_cluster_of},
     recording::audience::{Audience, Nobody},
 };
-use self::cluster::{Lifetime, RealCluster};
 use plan::Plan;
 use run_directory::RunDirectory;
 use std::sync::Arc;

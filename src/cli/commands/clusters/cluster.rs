@@ -2,7 +2,7 @@
 //! them.
 
 use crate::{
-    cli::parsing::suggested::{Suggested, defect_names},
+    cli::values::suggested::{Suggested, defect_names},
     failure::Exit,
 };
 use clap::{Args, Subcommand};

@@ -1,7 +1,7 @@
 //! The flags of `load` and `ycsb`: go-ycsb's, and the address of PD.
 
 use crate::{
-    cli::{PdFlags, parse_ms, parsing::quantities},
+    cli::{PdFlags, parse_ms, values::quantities},
     failure::Exit,
 };
 use clap::Args;

@@ -1,7 +1,7 @@
 //! The flags of `check`, and the options of its judge.
 
 use crate::{
-    cli::{flags::reading::ReadArgs, parsing::quantities},
+    cli::{flags::reading::ReadArgs, values::quantities},
     failure::Exit,
 };
 use clap::{Args, ValueEnum};

@@ -1,6 +1,6 @@
 //! The flags of `coverage`.
 
-use crate::{cli::parsing::suggested::Suggested, failure::Exit};
+use crate::{cli::values::suggested::Suggested, failure::Exit};
 use clap::Args;
 use nemesis::FaultSpec;
 use std::path::PathBuf;

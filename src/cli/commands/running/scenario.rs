@@ -5,7 +5,7 @@ use crate::{
         EndingArgs,
         flags::{shape::ShapeArgs, target::TargetArgs, watching::WatchingArgs},
         parse_ms,
-        parsing::quantities,
+        values::quantities,
     },
     failure::{Exit, Failure},
 };

@@ -17,7 +17,7 @@ use crate::{
             workload::Workload,
         },
         parse_ms,
-        parsing::{defaults, quantities, suggested::fault_parser},
+        values::{implied, quantities, suggested::fault_parser},
     },
     failure::{Exit, Failure},
 };
@@ -45,7 +45,7 @@ pub const RUNS_TRIED: usize = 50;
 #[derive(Debug, Args, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[command(after_long_help = Exit::table())]
-#[command(mut_args(defaults::with_implied))]
+#[command(mut_args(implied::with_implied))]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub struct TestArgs {
     /// The cluster under test

@@ -4,11 +4,11 @@ use crate::{
     cli::{
         flags::target::TargetArgs,
         parse_ms,
-        parsing::suggested::{self, Suggested, defect_names},
+        values::suggested::{self, Suggested, defect_names},
     },
     failure::{Exit, Failure},
 };
-use campaigns::fuzz::{Fix, FuzzProfile, Fuzzing, Space, probe_names};
+use campaigns::fuzz::{FuzzProfile, Fuzzing, Space, probe_names};
 use clap::Args;
 use cluster_settings::read_mode::ReadMode;
 use histories::Shard;
@@ -117,14 +117,6 @@ impl FuzzArgs {
             space: self.space()?,
             runs_dir: self.runs_dir.clone(),
         })
-    }
-
-    /// Returns the bugs that were declared fixed.
-    pub fn fixes(&self, fuzzing: &Fuzzing) -> Result<Vec<Fix>, Failure> {
-        let fix = |bug: &String| {
-            Fix::new(bug, &fuzzing.space, None, fuzzing.seed, &super::nightly::read_test_flags)
-        };
-        Ok(self.fixed.iter().map(fix).collect::<Result<_, _>>()?)
     }
 
     /// Returns true for the sweep, and false if plans are drawn at random instead.

@@ -1,20 +1,15 @@
 //! The flags of `nightly`.
 
 use crate::{
-    cli::{
-        Command,
-        flags::{target_words::TargetWords, watching},
-        parse_from, parse_ms,
-    },
-    failure::{Exit, Failure, ending},
+    cli::{flags::target_words::TargetWords, parse_ms},
+    failure::{Exit, Failure},
 };
 use campaigns::{
     ExitCodes,
-    nightly::{self, ChosenSettings, MergeOptions, NightSettings, NightlyOptions, Span},
+    nightly::{ChosenSettings, MergeOptions, NightSettings, NightlyOptions, Span},
 };
 use clap::{Args, Subcommand};
 use histories::Shard;
-use plan::Plan;
 use std::path::PathBuf;
 
 /// The flags of `nightly`.
@@ -101,19 +96,8 @@ pub struct MergeArgs {
 const EXIT_CODES: ExitCodes = ExitCodes(|end| Exit::from(end).code());
 
 impl NightlyArgs {
-    /// Runs a night, or merges the shards of one.
-    pub fn run(&self) -> Result<Exit, Failure> {
-        let Some(NightlyCommand::Merge(merge)) = &self.command else {
-            return ending(nightly::run(&self.night()?, &read_runnable_test));
-        };
-        let mut options = MergeOptions::new(merge.shards.clone(), merge.out.clone(), EXIT_CODES);
-        options.github_annotations = merge.github_annotations;
-        ending(nightly::merge_shards(&options, &read_test_flags))
-    }
-
     /// Returns the night with checked settings.
-    fn night(&self) -> Result<NightlyOptions, Failure> {
-        let (out, runs_dir) = (self.out.clone(), self.runs_dir.clone());
+    pub fn options(&self) -> Result<NightlyOptions, Failure> {
         let ChosenSettings { mut settings, fixed, jobs, triage, baseline, disk_limit } =
             NightSettings::chosen(self.config.as_deref(), &self.target.0)?;
         if let Some(ms) = self.budget {
@@ -121,7 +105,8 @@ impl NightlyArgs {
         }
         settings.client_command = self.client_command.clone().or(settings.client_command);
         settings.check()?;
-        let mut options = NightlyOptions::new(settings, out, runs_dir, EXIT_CODES);
+        let mut options =
+            NightlyOptions::new(settings, self.out.clone(), self.runs_dir.clone(), EXIT_CODES);
         options.fixed = [fixed, self.fixed.clone()].concat();
         options.fixed.sort();
         options.fixed.dedup();
@@ -138,37 +123,11 @@ impl NightlyArgs {
     }
 }
 
-/// Unlike a merge, a nightly run needs the client program on this machine.
-fn read_runnable_test(words: &[String]) -> Result<Plan, String> {
-    let plan = read_test_flags(words)?;
-    targets::process::programs::require_client(&plan.config).map_err(|error| error.to_string())?;
-    Ok(plan)
-}
-
-/// Parses the words of a command line that begins with `test`, as a user would type them.
-pub fn read_test_flags(words: &[String]) -> Result<Plan, String> {
-    let program = std::iter::once("jepsen-tikv".to_owned());
-    let parsed = parse_from(program.chain(words.iter().cloned())).map_err(|it| {
-        // The usage of `test` follows the first paragraph.
-        let error = it.sentence.split("\n\n").next().unwrap_or_default();
-        error.lines().map(str::trim).collect::<Vec<_>>().join(" ")
-    })?;
-    let Command::Test(mut args) = parsed.command else {
-        return Err("the matrix produced a command other than test".into());
-    };
-    if args.rotate_keys.is_some() {
-        return Err(
-            "--rotate-keys is not supported in a nightly run: use it with jepsen-tikv test".into(),
-        );
+impl MergeArgs {
+    /// Returns the options of the merge.
+    pub fn options(&self) -> MergeOptions {
+        let mut options = MergeOptions::new(self.shards.clone(), self.out.clone(), EXIT_CODES);
+        options.github_annotations = self.github_annotations;
+        options
     }
-    // A cell has no terminal.
-    args.watching.tui = false;
-    let plan = || {
-        watching::check(&args.execution())?;
-        let config = args.config()?;
-        // The cell may not run until hours later.
-        targets::process::programs::hold(&config)?;
-        args.plan(config)
-    };
-    plan().map_err(|failure| failure.sentence)
 }

@@ -3,7 +3,7 @@
 use crate::{
     cli::{
         flags::target::TargetArgs,
-        parsing::suggested::{Suggested, defect_names},
+        values::suggested::{Suggested, defect_names},
     },
     failure::{Exit, Failure},
 };

@@ -12,9 +12,9 @@ mod file;
 #[cfg(test)]
 pub mod tests;
 
-use super::running::Running;
+use super::arguments::parse_with;
 use crate::{
-    cli::{Cli, help, parse_with},
+    cli::{Cli, help, running::Running},
     failure::{Exit, Failure},
 };
 use clap::{
@@ -103,7 +103,7 @@ impl CommandLine {
         let start = end.min(1);
         arguments.splice(start..start, global.into_iter().flat_map(Setting::words));
         super::private::require_arguments(&arguments)?;
-        parse_with(command(), arguments)
+        Ok(parse_with(command(), arguments)?)
     }
 
     /// Adds the variables and lines that a failure is about to its message.
@@ -183,16 +183,6 @@ pub fn command() -> clap::Command {
     COMMAND.clone()
 }
 
-/// Gives a flag of `test` the values that the kinds of run imply for it.
-pub fn with_implied(arg: Arg) -> Arg {
-    plan::kind::ALL.into_iter().fold(arg, |arg, kind| {
-        let implied = kind.implies.iter().find(|(flag, _)| arg.get_long() == Some(flag));
-        let Some((flag, (_, value))) = kind.flag.zip(implied) else { return arg };
-        let (flag, given) = flag.split_once(' ').unwrap_or((flag, "true"));
-        arg.default_value_if(leaked(flag.replace('-', "_")), given, *value)
-    })
-}
-
 fn is_settable(arg: &Arg) -> bool {
     // The file is named on the command line only: `nightly` has another file under that flag.
     arg.get_long().is_some_and(|long| !matches!(long, "help" | "config")) && !arg.is_hide_set()
@@ -203,10 +193,4 @@ fn has_word(text: &str, word: &str) -> bool {
     text.match_indices(word).any(|(at, _)| {
         !text[..at].ends_with(is_inner) && !text[at + word.len()..].starts_with(is_inner)
     })
-}
-
-/// Leaks a text, since the command line lives as long as the process and is made once or twice in
-/// it.
-pub fn leaked(text: String) -> &'static str {
-    Box::leak(text.into_boxed_str())
 }

@@ -72,7 +72,11 @@ impl Held {
     }
 
     /// Returns the cluster if it can be made ready for a run, and ends it otherwise.
-    pub async fn again(mut self, plan: &Plan, run: &RunDirectory) -> Result<Option<Self>, CampaignError> {
+    pub async fn again(
+        mut self,
+        plan: &Plan,
+        run: &RunDirectory,
+    ) -> Result<Option<Self>, CampaignError> {
         let exit = self.is_long_lived.then(|| self.target.unreported_exit()).flatten();
         if self.is_long_lived {
             self.logs.skip_copied();

@@ -162,7 +162,8 @@ impl HeldRun<'_> {
         let Some(cluster) = self.cluster.take() else { return };
         let validity = verdict.map(|verdict| verdict.validity);
         let survives = troubles.is_empty()
-            && verdict.is_some_and(|verdict| cluster.survives(self.plan, verdict, self.request.reuse));
+            && verdict
+                .is_some_and(|verdict| cluster.survives(self.plan, verdict, self.request.reuse));
         if !survives || validity == Some(Validity::Invalid) {
             cluster.give_earlier_rounds(self.directory);
         }

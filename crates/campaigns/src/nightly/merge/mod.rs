@@ -22,7 +22,7 @@ use super::{
         nights::{Nights, bug_store::BugStore, earlier::Earlier},
         results::Results,
     },
-    settings::matrix::{self, Matrix, ReadPlan},
+    settings::{NightSettings, ParsedSettings, cells, matrix::Matrix},
     steps::{leftovers, retention::Retention},
     triage::searches,
     views::outputs,
@@ -61,48 +61,106 @@ impl MergeOptions {
     }
 }
 
-/// Merges the shards of a night, or those of `fuzz` or `simulate`.
-pub fn merge_shards(args: &MergeOptions, read: ReadPlan<'_>) -> Result<CommandEnd, CampaignError> {
-    let (mut shards, mut of_seeds, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
-    for path in &args.shards {
-        let latest = follow(&path.join("latest"));
-        let folder = if latest.is_dir() { latest } else { follow(path) };
-        let records = SeedRecord::all_in(path);
-        let has_seeds = !records.is_empty();
-        of_seeds.extend(records);
-        // A machine that failed leaves nothing behind, and the others count all the same.
-        let file = folder.join(JOURNAL);
-        match NightJournal::open(&file) {
-            Ok(Some(journal)) => {
-                let journal = with_last_failures(&folder, journal, args.exit_codes);
-                shards.push(ShardNight::new(folder, journal, &args.out)?);
+/// The shards in the folders of a merge.
+#[derive(Debug)]
+pub enum Merge {
+    /// Those of `nightly`.
+    Nightly(NightlyShards),
+    /// Those of `fuzz` or `simulate --runs`.
+    Seeds(SeedShards),
+}
+
+/// The shards of a nightly run.
+#[derive(Debug)]
+pub struct NightlyShards {
+    shards: Shards,
+    settings: Box<NightSettings>,
+    /// The time that decides which shards are too old.
+    now: Timestamp,
+}
+
+/// The shards of `fuzz` or `simulate --runs`.
+#[derive(Debug)]
+pub struct SeedShards(Vec<SeedRecord>);
+
+impl NightlyShards {
+    /// The settings of the shards that count.
+    pub fn settings(&self) -> &NightSettings {
+        &self.settings
+    }
+
+    /// Makes one night of them. `parsed` has the values of their [settings](Self::settings).
+    pub fn merge(
+        self,
+        args: &MergeOptions,
+        parsed: &ParsedSettings,
+    ) -> Result<CommandEnd, CampaignError> {
+        let combine = |header: &NightHeader| cells::planned(&header.settings, header.seed, parsed);
+        let results = merged(self.shards, args, self.now, &combine)?;
+        Ok(outputs::publish(&results, args.github_annotations)?.end(args.exit_codes))
+    }
+}
+
+impl SeedShards {
+    /// Makes one result of them.
+    pub fn merge(self, args: &MergeOptions) -> Result<CommandEnd, CampaignError> {
+        seed_shards::merge(self.0, &args.out).map(CommandEnd::Judged)
+    }
+}
+
+impl Merge {
+    /// Reads the shards.
+    pub fn read(args: &MergeOptions) -> Result<Self, CampaignError> {
+        let (mut shards, mut of_seeds, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
+        for path in &args.shards {
+            let latest = follow(&path.join("latest"));
+            let folder = if latest.is_dir() { latest } else { follow(path) };
+            let records = SeedRecord::all_in(path);
+            let has_seeds = !records.is_empty();
+            of_seeds.extend(records);
+            // A machine that failed leaves nothing behind, and the others count all the same.
+            let file = folder.join(JOURNAL);
+            match NightJournal::open(&file) {
+                Ok(Some(journal)) => {
+                    let journal = with_last_failures(&folder, journal, args.exit_codes);
+                    shards.push(ShardNight::new(folder, journal, &args.out)?);
+                }
+                _ if has_seeds => {}
+                Ok(None) => {
+                    text::note(format_args!("skipped: {} is missing or empty", file.display()));
+                }
+                Err(failure) => rejected.push(failure),
             }
-            _ if has_seeds => {}
-            Ok(None) => {
-                text::note(format_args!("skipped: {} is missing or empty", file.display()));
+        }
+        // A rejected journal may hold a failure, so it is skipped only if it counts as a missing shard.
+        let lacks_a_shard =
+            shards.iter().any(|it| it.journal.header.shard.of as usize > shards.len());
+        for failure in rejected {
+            if !lacks_a_shard {
+                return Err(failure);
             }
-            Err(failure) => rejected.push(failure),
+            text::note(format_args!("skipped: {failure}"));
         }
-    }
-    // A rejected journal may hold a failure, so it is skipped only if it counts as a missing shard.
-    let lacks_a_shard = shards.iter().any(|it| it.journal.header.shard.of as usize > shards.len());
-    for failure in rejected {
-        if !lacks_a_shard {
-            return Err(failure);
+        if shards.is_empty() {
+            return Ok(Self::Seeds(SeedShards(of_seeds)));
         }
-        text::note(format_args!("skipped: {failure}"));
-    }
-    if shards.is_empty() {
-        return seed_shards::merge(of_seeds, &args.out).map(CommandEnd::Judged);
-    }
-    if !of_seeds.is_empty() {
-        return Err(CampaignError::OtherCampaign(
+        if !of_seeds.is_empty() {
+            return Err(CampaignError::OtherCampaign(
             "these directories mix shards of nightly with shards of fuzz or simulate: merge each kind separately".into(),
         ));
+        }
+        let now = clock::now();
+        let shards = Shards::of(shards, &args.out, now)?;
+        let settings = Box::new(first_header(&shards)?.settings.clone());
+        Ok(Self::Nightly(NightlyShards { shards, settings, now }))
     }
-    let combine = |header: &NightHeader| matrix::planned(&header.settings, header.seed, read);
-    let results = merged(shards, args, clock::now(), &combine)?;
-    Ok(outputs::publish(&results, args.github_annotations)?.end(args.exit_codes))
+}
+
+/// Returns the header from which that of the merged night is made.
+fn first_header(shards: &Shards) -> Result<&NightHeader, CampaignError> {
+    let last_excluded = shards.excluded.last().map(|excluded| &excluded.shard);
+    let first = shards.counted.first().or(last_excluded).ok_or(CampaignError::NoShards)?;
+    Ok(&first.journal.header)
 }
 
 /// A killed shard may get no next nightly run, which would record the failures of its last runs.
@@ -120,15 +178,14 @@ fn with_last_failures(folder: &Path, journal: NightJournal, codes: ExitCodes) ->
 
 /// Makes a night of the shards that count.
 pub(crate) fn merged(
-    all: Vec<ShardNight>,
+    shards: Shards,
     args: &MergeOptions,
     now: Timestamp,
     combine: &dyn Fn(&NightHeader) -> Result<Matrix, CampaignError>,
 ) -> Result<Results, CampaignError> {
-    let Shards { mut counted, excluded } = Shards::of(all, &args.out, now)?;
-    let first =
-        counted.first().or(excluded.last().map(|it| &it.shard)).ok_or(CampaignError::NoShards)?;
-    let (mut header, parts) = (first.journal.header.clone(), first.journal.header.shard);
+    let mut header = first_header(&shards)?.clone();
+    let parts = header.shard;
+    let Shards { mut counted, excluded } = shards;
     let began = counted.iter().map(|it| it.journal.header.began.clone()).min();
     (header.shard, header.merged) = (Shard::default(), true);
     header.began = began.unwrap_or_else(|| clock::date(now));

@@ -70,8 +70,9 @@ impl Folders {
         // The name of a night has milliseconds.
         std::thread::sleep(std::time::Duration::from_millis(2));
         let args = MergeOptions::new(Vec::new(), self.0.path().join("out"), ExitCodes::EXAMPLE);
-        merged(shards, &args, NOW.parse().expect("a time"), &|_| Ok(Matrix::default()))
-            .expect("merged")
+        let now = NOW.parse().expect("a time");
+        let shards = Shards::of(shards, &args.out, now).expect("shards");
+        merged(shards, &args, now, &|_| Ok(Matrix::default())).expect("merged")
     }
 
     fn merge<const N: usize>(&self, given: [Given; N]) -> Summary {

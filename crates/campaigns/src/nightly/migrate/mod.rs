@@ -12,4 +12,5 @@ mod secrets;
 pub use bugs::{list_bugs, restore_bugs};
 pub use earlier_builds::add_earlier_builds;
 pub use reproducers::has_case;
+pub use resumption::may_resume_matrix;
 pub use secrets::{has_old_secrets, hide_in_saved_plans};

@@ -2,8 +2,12 @@
 
 use crate::{
     ledger::{Builds, Program},
-    nightly::{records::journal::NightJournal, settings::NightSettings},
+    nightly::{
+        records::{folders::JOURNAL, journal::NightJournal, nights::last_begun},
+        settings::NightSettings,
+    },
 };
+use std::path::Path;
 
 /// Returns the user's settings as they are compared with the stored ones. A release that had no
 /// sweep began a matrix, and the nightly run goes on with that.
@@ -13,6 +17,17 @@ pub fn comparable_settings(given: &NightSettings, stored: &NightSettings) -> Nig
         settings.sweep = None;
     }
     settings
+}
+
+/// Returns true if the nightly run that would be resumed in a folder has a matrix, as every one of a
+/// release without sweeps does. Its cells are then needed, even if the settings ask for a sweep.
+pub fn may_resume_matrix(nights: &Path) -> bool {
+    last_begun(nights).iter().any(|night| {
+        let journal = NightJournal::open_quietly(&night.join(JOURNAL));
+        journal.is_some_and(|journal| {
+            journal.over.is_none() && journal.header.settings.sweep.is_none()
+        })
+    })
 }
 
 /// Returns why a journal cannot be resumed on tonight's builds, if its release is the reason.

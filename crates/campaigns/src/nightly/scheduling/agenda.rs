@@ -14,12 +14,7 @@ use crate::{
             header::NightHeader,
             nights::{earlier::Earlier, past::PastNight},
         },
-        settings::{
-            Origin,
-            matrix::{self, Matrix, ReadPlan},
-            swept,
-            targets::Targets,
-        },
+        settings::{Origin, ParsedSettings, cells, matrix::Matrix, swept, targets::Targets},
     },
 };
 use plan::{
@@ -41,7 +36,7 @@ pub struct Sources<'a> {
     pub past: &'a [PastNight],
     pub bugs: &'a Bugs,
     pub failing: &'a FailingPlans,
-    pub read: ReadPlan<'a>,
+    pub parsed: &'a ParsedSettings,
 }
 
 /// The circumstances in which a saved plan has failed.
@@ -57,7 +52,7 @@ struct Failed {
 impl Sources<'_> {
     /// Returns the agenda, and the steps that cannot be on it.
     pub fn agenda(&self) -> Result<(Agenda, Vec<Skipped>), CampaignError> {
-        let Self { header, rows, matrix, read, .. } = *self;
+        let Self { header, rows, matrix, parsed, .. } = *self;
         let (settings, earlier) = (&header.settings, Earlier::of(self.past));
         let mut tests = Tests {
             tried: earlier.tried.clone(),
@@ -65,7 +60,7 @@ impl Sources<'_> {
             ..Tests::default()
         };
         let (mut all, mut skipped) =
-            (swept::fixes(settings, &header.fixed, header.seed, read)?, Vec::new());
+            (swept::fixes(settings, &header.fixed, header.seed, parsed)?, Vec::new());
         let mut saved = self.failing.all();
         saved.sort_by_cached_key(|it| earlier.last_pass(&it.label()));
         for plan in saved.iter().filter(|it| self.is_due(it)) {
@@ -78,12 +73,12 @@ impl Sources<'_> {
             }
             all.push(self.retry(plan, is_fixed));
         }
-        let mut known = matrix::known_tests(settings, header.seed, read)?;
+        let mut known = cells::known_tests(settings, header.seed, parsed)?;
         let is_declared = |step: &Step| {
             settings.known_issues.iter().any(|it| Some(&*it.name) == step.reproduces())
         };
         known.retain(|it| is_declared(&it.step) || settings.budget.ms >= REGISTRY_FROM_MS);
-        known.extend(known_bugs::tests(self.bugs, header, self.targets, read));
+        known.extend(known_bugs::tests(self.bugs, header, self.targets, parsed));
         known.sort_by_key(|it| earlier.last_run(&it.cell.label));
         for it in all {
             match it {

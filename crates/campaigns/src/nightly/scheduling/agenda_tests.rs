@@ -3,7 +3,6 @@
 use super::{agenda::Sources, forecast::Forecast};
 use crate::{
     agenda::{Agenda, ROUND_MS_MIN, Share},
-    fuzz::fixtures,
     ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning},
     nightly::{
         load,
@@ -16,26 +15,15 @@ use crate::{
         },
         settings::{
             NightSettings, Span,
-            matrix::{Matrix, ReadPlan},
+            fixtures::{Parse, on_binaries},
+            matrix::Matrix,
             swept,
             targets::Targets,
         },
         views::{junit, markdown, table},
     },
 };
-use plan::{
-    Plan,
-    config::{BinariesConfig, Config},
-};
 use std::{collections::BTreeSet, path::Path};
-
-pub fn read(_: &[String]) -> Result<Plan, String> {
-    Plan::draw(Config {
-        target: fixtures::real(BinariesConfig::default()).target,
-        ..Config::default()
-    })
-    .map_err(|it| it.to_string())
-}
 
 pub fn past(nights: &[Vec<Record>]) -> Vec<PastNight> {
     nights.iter().map(|rows| PastNight { rows: rows.clone(), ..PastNight::default() }).collect()
@@ -45,11 +33,12 @@ pub fn agenda(
     (header, rows): (&NightHeader, &[Record]),
     matrix: &Matrix,
     (past, out): (&[PastNight], &Path),
-    read: ReadPlan<'_>,
+    parse: Parse,
 ) -> Agenda {
-    let (targets, failing) = (&Targets::of(&header.settings, read), &FailingPlans::of(out));
+    let parsed = &parse(&header.settings);
+    let (targets, failing) = (&Targets::of(&header.settings, parsed), &FailingPlans::of(out));
     let bugs = &load::bug_store(out, &[]).expect("readable").bugs;
-    Sources { header, rows, matrix, targets, past, bugs, failing, read }
+    Sources { header, rows, matrix, targets, past, bugs, failing, parsed }
         .agenda()
         .expect("an agenda")
         .0
@@ -74,7 +63,8 @@ impl Nightly {
         let (budget, targets) = (Span { ms: minutes * 60_000 }, vec!["binaries".into(); targets]);
         let settings = NightSettings { budget, targets, sweep: Some(true), ..Default::default() };
         // One group, because planning takes most of the time of these tests.
-        let matrix = swept::with_first_groups(1, &settings, 1, &read).expect("a sweep");
+        let matrix =
+            swept::with_first_groups(1, &settings, 1, &on_binaries(&settings)).expect("a sweep");
         Self { header: NightHeader::now(1, settings), matrix, before: Vec::new() }
     }
 
@@ -83,7 +73,7 @@ impl Nightly {
         let earlier = Earlier::of(&past);
         self.matrix.longest_waiting_first(|label| earlier.last_run(label));
         let mut agenda =
-            agenda((&self.header, rows), &self.matrix, (&past, Path::new("none")), &read);
+            agenda((&self.header, rows), &self.matrix, (&past, Path::new("none")), on_binaries);
         agenda.set_jobs(jobs);
         let forecast = Forecast::of(&mut agenda, &self.header, rows.to_vec()).expect("a forecast");
         assert_eq!(labels(&forecast.rows).len(), forecast.rows.len(), "no step runs twice");
@@ -136,7 +126,7 @@ fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
 #[test]
 fn time_for_triage_is_taken_from_probes_and_rounds_and_given_back() {
     let Nightly { header, matrix, .. } = Nightly::new(15, 1);
-    let new = || agenda((&header, &[]), &matrix, (&[], Path::new("none")), &read);
+    let new = || agenda((&header, &[]), &matrix, (&[], Path::new("none")), on_binaries);
     let run = |agenda: &mut Agenda, rows| Forecast::of(agenda, &header, rows).expect("rows").rows;
     let mut agenda = new();
     agenda.reserve(300_000);
@@ -291,7 +281,7 @@ fn shards_and_successive_runs_have_rounds_of_their_own() {
 #[test]
 fn an_attached_cluster_has_one_job() {
     let mut nightly = Nightly::new(15, 1);
-    nightly.matrix.cells[3].plan.config.target = fixtures::attached().target;
+    nightly.matrix.cells[3].plan.config.target = crate::fuzz::fixtures::attached().target;
     assert!(nightly.run(4, &[]).turns.iter().all(|it| it.job == 0));
 }
 

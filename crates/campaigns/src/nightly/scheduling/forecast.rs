@@ -157,14 +157,18 @@ mod tests {
         nightly::{
             records::{failing_plans::FailingPlans, nights::earlier::Earlier},
             scheduling::agenda_tests::{agenda, past},
-            settings::{Span, matrix::combine},
+            settings::{ParsedSettings, Span, cells::combine, fixtures},
         },
     };
     use plan::config::Config;
     use std::{collections::BTreeSet, path::Path};
 
-    fn read(_: &[String]) -> Result<Plan, String> {
-        Plan::draw(Config { time_ms: 60_000, ..Config::default() }).map_err(|it| it.to_string())
+    fn minute_plan() -> Plan {
+        Plan::draw(Config { time_ms: 60_000, ..Config::default() }).expect("a plan")
+    }
+
+    fn parse(settings: &NightSettings) -> ParsedSettings {
+        fixtures::all_as(settings, &minute_plan().config)
     }
 
     fn sweep(minutes: u64) -> NightSettings {
@@ -173,10 +177,11 @@ mod tests {
     }
 
     fn night(settings: NightSettings, before: &[Vec<Record>], out: &Path) -> Vec<Record> {
-        let (past, mut matrix) = (past(before), combine(&settings, 1, &read).expect("a sweep"));
+        let (past, mut matrix) =
+            (past(before), combine(&settings, 1, &parse(&settings)).expect("a sweep"));
         let (earlier, header) = (Earlier::of(&past), NightHeader::now(1, settings));
         matrix.longest_waiting_first(|label| earlier.last_run(label));
-        let mut agenda = agenda((&header, &[]), &matrix, (&past, out), &read);
+        let mut agenda = agenda((&header, &[]), &matrix, (&past, out), parse);
         Forecast::of(&mut agenda, &header, Vec::new()).expect("a forecast").rows
     }
 
@@ -207,7 +212,7 @@ mod tests {
             let mut header = NightHeader::now(7, sweep(60));
             header.shard = shard.parse().expect("a shard");
             let agenda =
-                agenda((&header, &rows), &Matrix::default(), (&[], Path::new("none")), &read);
+                agenda((&header, &rows), &Matrix::default(), (&[], Path::new("none")), parse);
             assert_eq!(agenda.used_ms(clock_ms(&rows)), used_ms, "{shard}");
         }
     }
@@ -233,7 +238,9 @@ mod tests {
             nights.push(night(sweep(5), &nights, Path::new("none")));
         }
         let ran: BTreeSet<_> = nights.iter().flatten().map(|row| &row.label).collect();
-        for Test { step, cell } in combine(&sweep(5), 1, &read).expect("a sweep").tests() {
+        for Test { step, cell } in
+            combine(&sweep(5), 1, &parse(&sweep(5))).expect("a sweep").tests()
+        {
             assert!(step.role == Role::Random || ran.contains(&cell.label), "{}", cell.label);
         }
     }
@@ -242,7 +249,7 @@ mod tests {
     fn a_long_plan_that_failed_is_repeated_until_it_has_passed() {
         let out = tempfile::tempdir().expect("a directory");
         let file = out.path().join("plan.json");
-        std::fs::write(&file, read(&[]).expect("a plan").to_json().expect("JSON")).expect("saved");
+        std::fs::write(&file, minute_plan().to_json().expect("JSON")).expect("saved");
         FailingPlans::of(out.path()).keep(&file, "a", RunOutcome::Invalid).expect("kept");
         let first = night(sweep(5), &[], out.path());
         assert_eq!(first[2].kind, StepReason::EarlierFailure);
@@ -252,7 +259,7 @@ mod tests {
     #[test]
     fn no_number_of_saved_plans_displaces_the_standard_test() {
         let out = tempfile::tempdir().expect("a directory");
-        let (folder, plan) = (out.path().join("failing-plans"), read(&[]).expect("a plan"));
+        let (folder, plan) = (out.path().join("failing-plans"), minute_plan());
         std::fs::create_dir(&folder).expect("created");
         for number in 0..10 {
             let file = folder.join(format!("{number}.plan.json"));

@@ -12,7 +12,7 @@ use crate::{
             bugs::{Bug, Bugs, OnTarget, TestedBuild},
             header::NightHeader,
         },
-        settings::{Origin, matrix::ReadPlan, swept, targets::Targets},
+        settings::{Origin, ParsedSettings, swept, targets::Targets},
     },
 };
 use findings::known;
@@ -44,7 +44,7 @@ pub fn tests(
     bugs: &Bugs,
     header: &NightHeader,
     targets: &Targets,
-    read: ReadPlan<'_>,
+    parsed: &ParsedSettings,
 ) -> Vec<Test> {
     let settings = &header.settings;
     let is_due = |bug: &&Bug| {
@@ -57,10 +57,9 @@ pub fn tests(
         let name = bug.shown.found.identity.as_str();
         for (origin, build) in tested_builds(targets) {
             let runs = bug.on(&origin).map_or(0, |target| runs_due(bug, target, &build));
-            let space =
-                (runs > 0).then(|| swept::space(&settings.targets[origin.number], read).ok());
-            let fix = space.flatten().and_then(|(space, _)| {
-                Fix::new(name, &space, settings.client_program(), header.seed, read).ok()
+            let space = (runs > 0).then(|| swept::space(settings, origin.number, parsed).ok());
+            let fix = space.flatten().and_then(|space| {
+                Fix::new(name, &space, settings.client_program(), header.seed, None).ok()
             });
             let Some(plan) = fix.and_then(|fix| fix.plan.ok()) else { continue };
             let target = settings.target_name(origin.number);
@@ -71,20 +70,20 @@ pub fn tests(
             }
         }
     }
-    all.extend(upstream_fixes(header, targets, read));
+    all.extend(upstream_fixes(header, targets, parsed));
     all
 }
 
 /// Returns the plans of the bugs whose fixes tonight's builds should have. If the limit is too short
 /// for all, the seed chooses among them.
-fn upstream_fixes(header: &NightHeader, targets: &Targets, read: ReadPlan<'_>) -> Vec<Test> {
+fn upstream_fixes(header: &NightHeader, targets: &Targets, parsed: &ParsedSettings) -> Vec<Test> {
     let settings = &header.settings;
     if settings.budget.ms < FIXES_FROM_MS {
         return Vec::new();
     }
     let mut all = Vec::new();
     for (origin, _) in targets.real_builds() {
-        let Ok((space, _)) = swept::space(&settings.targets[origin.number], read) else { continue };
+        let Ok(space) = swept::space(settings, origin.number, parsed) else { continue };
         let config = Config { target: space.target.clone(), ..Config::default() };
         let servers = Build::all_of(&config, "");
         let target = settings.target_name(origin.number);
@@ -93,7 +92,7 @@ fn upstream_fixes(header: &NightHeader, targets: &Targets, read: ReadPlan<'_>) -
             if is_declared || !header.shard.has_name(bug.as_bytes()) {
                 continue;
             }
-            let Ok(Fix { plan: Ok(plan), .. }) = Fix::new(bug, &space, None, header.seed, read)
+            let Ok(Fix { plan: Ok(plan), .. }) = Fix::new(bug, &space, None, header.seed, None)
             else {
                 continue;
             };

@@ -82,10 +82,7 @@ impl fmt::Display for Rotation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::{
-        scheduling::agenda_tests::read,
-        settings::{NightSettings, Span, swept},
-    };
+    use crate::nightly::settings::{NightSettings, Span, fixtures::on_binaries, swept};
 
     fn rotation(minutes: u64, jobs: usize) -> Rotation {
         let settings = NightSettings {
@@ -94,7 +91,8 @@ mod tests {
             sweep: Some(true),
             ..NightSettings::default()
         };
-        let mut matrix = swept::with_first_groups(1, &settings, 1, &read).expect("a sweep");
+        let mut matrix =
+            swept::with_first_groups(1, &settings, 1, &on_binaries(&settings)).expect("a sweep");
         let header = NightHeader::now(1, settings);
         Rotation::of(&mut matrix, &header, jobs).expect("a forecast").expect("probes")
     }

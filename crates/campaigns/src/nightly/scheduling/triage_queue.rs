@@ -226,7 +226,10 @@ mod tests {
             failed("leak", 1.0, "leak", leak, false),
             Record { builds: Vec::new(), ..failed("released", 1.0, "no-order", wrong, false) },
         ]);
-        let targets = Targets::of(&results.journal.header.settings, &|_| Err(String::new()));
+        let targets = Targets::of(
+            &results.journal.header.settings,
+            &crate::nightly::ParsedSettings::default(),
+        );
         let labels = |results: &Results| {
             let due = all(&[], results, &targets);
             due.iter().filter_map(|due| Some(due.row()?.label.clone())).collect::<Vec<_>>()

@@ -2,7 +2,9 @@
 //! from them. Knows nothing of earlier nights, results or bugs.
 
 pub mod baseline;
-mod blame;
+pub mod cells;
+#[cfg(test)]
+pub mod fixtures;
 pub mod flag_text;
 mod given_target;
 mod hidden;
@@ -11,6 +13,7 @@ pub mod named_files;
 mod night_settings;
 mod options;
 mod origin;
+mod parsed;
 pub mod swept;
 pub mod targets;
 pub mod unused_flags;
@@ -19,3 +22,4 @@ pub use given_target::GivenTarget;
 pub use night_settings::{ChosenSettings, Keep, NightSettings, Span};
 pub use options::NightlyOptions;
 pub use origin::Origin;
+pub use parsed::{ParsedCommand, ParsedSettings, ParsedTarget, TargetPlan};

@@ -3,7 +3,7 @@
 //! In: a file, or nothing. Out: [`NightSettings`], every field of which has a default. A value of
 //! an axis is what a user would type after the axis' flag: a name, and perhaps further flags of
 //! `test` that belong to it (`"playground --version nightly"`). Knows nothing of their use:
-//! [`super::matrix`] does.
+//! [`super::cells`] does.
 
 use super::given_target::GivenTarget;
 use crate::{
@@ -300,7 +300,7 @@ impl NightSettings {
     }
 
     /// Rejects settings that describe too many runs.
-    pub(crate) fn check_size(&self) -> Result<(), CampaignError> {
+    pub fn check_size(&self) -> Result<(), CampaignError> {
         let cells =
             self.axes().iter().map(|(_, values)| values.len()).fold(1, usize::saturating_mul);
         let runs = match self.sweep {

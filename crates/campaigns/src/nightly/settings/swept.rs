@@ -2,9 +2,7 @@
 //! rounds of `fuzz`, on each target of the settings.
 
 use super::{
-    NightSettings,
-    flag_text::words,
-    matrix::{Matrix, ReadPlan},
+    NightSettings, ParsedSettings, TargetPlan, flag_text::flag_names, matrix::Matrix,
     night_settings::STANDARD_TEST,
 };
 use crate::{
@@ -16,7 +14,7 @@ use crate::{
 use histories::Shard;
 use plan::{
     Execution, Plan, PlanError, Request,
-    config::{ApiVersion, Config},
+    config::{ApiVersion, Config, hidden_line},
     stress::Stress,
 };
 
@@ -35,9 +33,9 @@ const CLIENT_DIVISOR: u64 = 4;
 pub fn of(
     settings: &NightSettings,
     seed: u64,
-    read: ReadPlan<'_>,
+    parsed: &ParsedSettings,
 ) -> Result<Matrix, CampaignError> {
-    with_first_groups(FIRST_GROUPS, settings, seed, read)
+    with_first_groups(FIRST_GROUPS, settings, seed, parsed)
 }
 
 /// Like [`of`], and plans so many groups of rounds at first.
@@ -45,13 +43,21 @@ pub fn with_first_groups(
     groups: u64,
     settings: &NightSettings,
     seed: u64,
-    read: ReadPlan<'_>,
+    parsed: &ParsedSettings,
 ) -> Result<Matrix, CampaignError> {
-    let (mut probes, mut all_rounds, mut refused) = (Vec::new(), Vec::new(), Vec::new());
-    for (number, target) in settings.targets.iter().enumerate() {
-        let ((space, execution), seed) = (space(target, read)?, seed.wrapping_add(number as u64));
+    let mut probes = Vec::new();
+    let mut all_rounds = Vec::new();
+    let mut refused = Vec::new();
+    for number in 0..settings.targets.len() {
+        let seed = seed.wrapping_add(number as u64);
+        let space = space(settings, number, parsed)?;
+        let TargetPlan { plan, options } = target_plan(settings, number, parsed)?;
         let mut sweep = Sweep::new(seed, &space, &settings.target_name(number));
-        (sweep.execution, sweep.fails_fast) = (Some(execution), settings.known_issues.is_empty());
+        // Each probe has chosen its own fault lengths.
+        sweep.execution =
+            Some(Execution { free_interval: false, free_pause_max: false, ..plan.execution });
+        sweep.options = *options;
+        sweep.fails_fast = settings.known_issues.is_empty();
         let mut planned = sweep.first_pass()?;
         if let Some(mut series) = sweep.series() {
             let whys = (0..groups).map(|_| series.plan_more(Shard::default()));
@@ -69,7 +75,7 @@ pub fn with_first_groups(
         let standard = standard_test(settings, seed, &space).map_err(|it| it.to_string());
         // A probe's place decides its shard, and earlier releases had no standard test.
         probes.push((u64::MAX, sweep.test(STANDARD_TEST, Role::StandardTest, standard)));
-        for test in client_tests(settings, &sweep, &space, read)? {
+        for test in client_tests(settings, &sweep, &space, parsed)? {
             probes.push((u64::MAX, test));
         }
     }
@@ -95,15 +101,15 @@ fn client_tests(
     settings: &NightSettings,
     sweep: &Sweep,
     space: &Space,
-    read: ReadPlan<'_>,
+    parsed: &ParsedSettings,
 ) -> Result<Vec<Result<Test, Impossible>>, CampaignError> {
     let mut tests = Vec::new();
     if let Some(command) = settings.client_program() {
-        // That also identifies the program's build.
-        let flags = ["test", "--nemesis=none", "--client-command", command.reveal()];
-        read(&flags.map(str::to_owned)).map_err(|reason| {
-            CampaignError::Settings(format!("the client program {command} cannot be run: {reason}"))
-        })?;
+        if let Some(rejection) = &parsed.client_program {
+            return Err(CampaignError::Settings(format!(
+                "the client program {command} cannot be run: {rejection}"
+            )));
+        }
         let share_s = settings.budget.ms / 1_000 / CLIENT_DIVISOR / settings.targets.len() as u64;
         tests.extend(sweep.of_client_program(&command, share_s)?);
     }
@@ -146,18 +152,14 @@ pub fn fixes(
     settings: &NightSettings,
     bugs: &[String],
     seed: u64,
-    read: ReadPlan<'_>,
+    parsed: &ParsedSettings,
 ) -> Result<Vec<Result<Test, Skipped>>, CampaignError> {
     let mut tests = Vec::new();
     for bug in bugs {
         for number in fix_targets(settings) {
-            let fix = Fix::new(
-                bug,
-                &space(&settings.targets[number], read)?.0,
-                settings.client_program(),
-                seed,
-                read,
-            )?;
+            let space = space(settings, number, parsed)?;
+            let requested = parsed.targets[number].reproducers.get(bug);
+            let fix = Fix::new(bug, &space, settings.client_program(), seed, requested)?;
             fix.warning().into_iter().for_each(text::note);
             let step = Step::new(Role::Fix { bug: bug.clone() }, &settings.target_name(number));
             let label = match settings.targets.len() {
@@ -181,47 +183,52 @@ pub fn fix_targets(settings: &NightSettings) -> Vec<usize> {
     if builds.is_empty() { all().take(1).collect() } else { builds }
 }
 
-/// Returns what the probes on a target have in common.
-pub fn space(target: &str, read: ReadPlan<'_>) -> Result<(Space, Execution), CampaignError> {
-    let mut flags = ["test", "--nemesis", "none", "--target"].map(str::to_owned).to_vec();
-    flags.extend(words(target)?);
-    let Plan { mut config, mut execution, .. } = read(&flags).map_err(|reason| {
-        let target = plan::config::hidden_line(target);
-        CampaignError::Settings(format!("the target {target:?} cannot be run: {reason}"))
-    })?;
-    // Each round draws its own stress, and each probe has chosen its times.
+/// Returns what the probes on the target with this number have in common.
+pub fn space(
+    settings: &NightSettings,
+    number: usize,
+    parsed: &ParsedSettings,
+) -> Result<Space, CampaignError> {
+    let mut config = target_plan(settings, number, parsed)?.plan.config.clone();
+    // Each round draws its own stress.
     if let Some(stress) = config.target.stress_mut() {
         *stress = Stress::default();
     }
-    (execution.free_interval, execution.free_pause_max) = (false, false);
-    let api_version = flags.iter().any(|it| it.starts_with("--api-version"))
-        || config.cluster.api_version == ApiVersion::V2;
-    let space = Space {
-        api_version: api_version.then_some(config.cluster.api_version),
+    let names_api_version =
+        flag_names(&settings.targets[number]).iter().any(|flag| flag == "--api-version");
+    let has_api_version = names_api_version || config.cluster.api_version == ApiVersion::V2;
+    Ok(Space {
+        api_version: has_api_version.then_some(config.cluster.api_version),
         target: config.target,
         prefix: config.workload.prefix,
         defects: config.cluster.defects,
         read: Some(config.cluster.read),
         profile: FuzzProfile::default(),
-    };
-    Ok((space, execution))
+    })
+}
+
+fn target_plan<'a>(
+    settings: &NightSettings,
+    number: usize,
+    parsed: &'a ParsedSettings,
+) -> Result<&'a TargetPlan, CampaignError> {
+    parsed.targets[number].without_faults.as_ref().map_err(|rejection| {
+        let target = hidden_line(&settings.targets[number]);
+        CampaignError::Settings(format!("the target {target:?} cannot be run: {rejection}"))
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nightly::settings::matrix::Tried;
-    use plan::config::{Config, WorkloadName};
-
-    fn read(_: &[String]) -> Result<Plan, String> {
-        Plan::draw(Config::default()).map_err(|error| error.to_string())
-    }
+    use crate::nightly::settings::{fixtures::on_embedded, matrix::Tried};
+    use plan::config::WorkloadName;
 
     #[test]
     fn labels_are_distinct_and_leave_out_the_flags_of_a_target() {
         let targets = vec!["embedded --read lease".into(), "embedded".into()];
         let settings = NightSettings { targets, ..Default::default() };
-        let matrix = of(&settings, 1, &read).expect("a sweep");
+        let matrix = of(&settings, 1, &on_embedded(&settings)).expect("a sweep");
         let labels: std::collections::BTreeSet<&str> =
             matrix.cells.iter().map(|it| &*it.label).collect();
         assert_eq!(labels.len(), matrix.cells.len());
@@ -231,7 +238,7 @@ mod tests {
     #[test]
     fn the_first_night_begins_with_every_workload_on_the_embedded_cluster() {
         let settings = NightSettings { targets: vec!["embedded".into()], ..Default::default() };
-        let mut matrix = of(&settings, 1, &read).expect("a sweep");
+        let mut matrix = of(&settings, 1, &on_embedded(&settings)).expect("a sweep");
         let first = matrix.cells[0].label.clone();
         matrix.least_tried_first(1, &Tried::from([(first.clone(), 5)]));
         assert_eq!(matrix.cells[0].label, first);

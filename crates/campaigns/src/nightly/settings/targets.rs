@@ -1,7 +1,7 @@
 //! The targets of a nightly run: the builds that a test has on one, and the one on which an earlier
 //! failure is retried.
 
-use super::{NightSettings, Origin, flag_text::words, matrix::ReadPlan};
+use super::{NightSettings, Origin, ParsedSettings, ParsedTarget, flag_text::words};
 use crate::{agenda::Test, ledger::Build};
 use plan::config::{
     Config, DefectSpec, ServerSetting, TargetConfig, UserCommand, flag_values, hidden_line,
@@ -42,18 +42,14 @@ pub struct Retry<'a> {
 }
 
 impl Targets {
-    pub fn of(settings: &NightSettings, read: ReadPlan<'_>) -> Self {
-        let target = |(number, text): (usize, &String)| {
-            let plan = |more: &str| {
-                read(&words(&format!("test --nemesis none --target {text} {more}")).ok()?).ok()
-            };
-            // Some flags after a target fit only a workload with transactions.
-            let Config { target: config, cluster, .. } =
-                plan("").or_else(|| plan("--workload bank"))?.config;
-            let (name, text) = (settings.target_name(number), hidden_line(text));
+    pub fn of(settings: &NightSettings, parsed: &ParsedSettings) -> Self {
+        let target = |(number, parsed): (usize, &ParsedTarget)| {
+            let Config { target: config, cluster, .. } = parsed.config.clone()?;
+            let name = settings.target_name(number);
+            let text = hidden_line(&settings.targets[number]);
             Some(Target { name, number, text, config, defects: cluster.defects })
         };
-        let all = settings.targets.iter().enumerate().filter_map(target);
+        let all = parsed.targets.iter().enumerate().filter_map(target);
         let (embedded, all) = all.partition(|it: &Target| it.text.starts_with("embedded"));
         let mut clients = Vec::new();
         for words in settings.flag_texts().filter_map(|text| words(text).ok()) {
@@ -203,6 +199,16 @@ impl Targets {
     }
 }
 
+/// Returns the flags for what a plan may not choose: its target's programs and hosts, and the
+/// client's program. `None` if the night's settings do not have them.
+pub fn replay_flags(
+    settings: &NightSettings,
+    config: &Config,
+    parsed: &ParsedSettings,
+) -> Option<Vec<String>> {
+    Some(Targets::of(settings, parsed).retry(config, None).ok()?.flags)
+}
+
 /// Returns the words that decide which servers a target has.
 fn programs(target: &TargetConfig) -> Vec<String> {
     match target {
@@ -215,7 +221,8 @@ fn programs(target: &TargetConfig) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use plan::{Plan, config::BinariesConfig};
+    use crate::nightly::settings::fixtures;
+    use plan::config::BinariesConfig;
 
     fn config(program: &str) -> Config {
         let binaries = BinariesConfig { tikv_server: program.into(), ..BinariesConfig::default() };
@@ -227,11 +234,12 @@ mod tests {
         let texts =
             |all: &str| all.split(' ').map(|it| format!("binaries {it}")).collect::<Vec<_>>();
         let settings = NightSettings { targets: texts(tonight), ..NightSettings::default() };
-        let read = |words: &[String]| Plan::draw(config(&words[5])).map_err(|it| it.to_string());
+        let targets = tonight.split(' ').map(|program| fixtures::target(config(program))).collect();
+        let parsed = ParsedSettings { targets, ..ParsedSettings::default() };
         let earlier = then.map_or_default(texts);
         let number = earlier.iter().position(|it| it.ends_with(failed));
         let origin = number.map(|number| Origin { targets: earlier.clone(), number });
-        let targets = Targets::of(&settings, &read);
+        let targets = Targets::of(&settings, &parsed);
         let target = targets.retry(&config(failed), origin.as_ref()).ok()?.target?;
         Some(target.text.replace("binaries ", ""))
     }

@@ -1,9 +1,9 @@
 //! Rejects the flags in the settings that no run would use.
 
 use super::{
-    NightSettings,
-    flag_text::{flag_names, words},
-    matrix::{Cell, Matrix, ReadPlan},
+    NightSettings, ParsedSettings, ParsedTarget,
+    flag_text::flag_names,
+    matrix::{Cell, Matrix},
 };
 use crate::CampaignError;
 use plan::{config::ApiVersion, options::Untested};
@@ -36,7 +36,7 @@ const OF_PROBES: [&str; 17] = [
 
 pub fn reject_in_settings(
     settings: &NightSettings,
-    read: ReadPlan<'_>,
+    parsed: &ParsedSettings,
 ) -> Result<(), CampaignError> {
     let mut flags = settings.flag_texts().flat_map(|text| flag_names(text));
     if let Some(flag) = flags.find(|flag| OF_COMMAND.contains(&flag.as_str())) {
@@ -46,7 +46,7 @@ pub fn reject_in_settings(
     }
     if settings.sweep == Some(true) {
         for (number, target) in settings.targets.iter().enumerate() {
-            if let Some(what) = chosen_by_probes(target, read) {
+            if let Some(what) = chosen_by_probes(target, &parsed.targets[number]) {
                 return Err(CampaignError::Settings(format!(
                     "the built-in tests would not use {what} of the target {}: remove that, or \
                      choose the tests yourself with sweep = false",
@@ -59,13 +59,12 @@ pub fn reject_in_settings(
 }
 
 /// Names a part of a target that every probe would replace.
-fn chosen_by_probes(target: &str, read: ReadPlan<'_>) -> Option<String> {
+fn chosen_by_probes(target: &str, parsed: &ParsedTarget) -> Option<String> {
     let is_taken = |flag: &str| OF_BUILD.contains(&flag) || OF_PROBES.contains(&flag);
     if let Some(flag) = flag_names(target).into_iter().find(|flag| !is_taken(flag)) {
         return Some(flag);
     }
-    let command = words(&format!("test --nemesis none --target {target}")).ok()?;
-    let cluster = read(&command).ok()?.config.cluster;
+    let cluster = &parsed.without_faults.as_ref().ok()?.plan.config.cluster;
     if cluster.replicas != 3 {
         return Some("the setting replication.max-replicas".into());
     }

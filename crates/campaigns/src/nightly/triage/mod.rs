@@ -20,7 +20,7 @@ use super::{
         folders,
         results::Results,
     },
-    settings::{self, matrix::ReadPlan, targets::Targets},
+    settings::{self, targets::Targets},
 };
 use crate::{
     CampaignError,
@@ -54,9 +54,13 @@ impl Triage {
     }
 
     /// Takes the user's baseline. The error says why it is left out.
-    pub fn set_baseline(&mut self, text: &str, read: ReadPlan<'_>) -> Result<(), String> {
+    pub fn set_baseline(
+        &mut self,
+        text: &str,
+        parsed: &Result<Config, crate::Rejection>,
+    ) -> Result<(), String> {
         let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
-        self.baseline = Some(settings::baseline::read(text, read).map_err(unusable)?);
+        self.baseline = Some(settings::baseline::checked(parsed).map_err(unusable)?);
         Ok(())
     }
 

@@ -61,6 +61,23 @@ pub fn directories(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     names.into_iter().rev().map(move |name| folder.join(name)).filter(|path| !latest::is_copy(path))
 }
 
+/// Returns the night that `latest` points to, and then the newest one if that is another.
+pub fn last_begun(folder: &Path) -> Vec<PathBuf> {
+    let latest = std::fs::canonicalize(latest::follow(&folder.join("latest"))).ok();
+    let own = latest.and_then(|latest| {
+        newest_first(folder).find(|night| night.file_name() == latest.file_name())
+    });
+    let mut nights = Vec::from_iter(own.into_iter().chain(newest_until_now(folder)));
+    nights.dedup();
+    nights
+}
+
+fn newest_until_now(folder: &Path) -> Option<PathBuf> {
+    let now = name_of_now();
+    let is_in_future = |name: String| name.len() == now.len() && name > now;
+    newest_first(folder).find(|night| !is_in_future(name_of(night)))
+}
+
 impl Nights {
     /// Opens the folder, or creates it.
     pub fn open(path: &Path) -> Result<Self, CampaignError> {
@@ -113,13 +130,7 @@ impl Nights {
     /// Returns the night that began last in this folder, or else the newest one, if it was
     /// interrupted. They differ if a cache was unpacked here, or if a clock was wrong.
     pub fn interrupted(&self) -> Result<Option<(PathBuf, NightJournal)>, CampaignError> {
-        let latest = std::fs::canonicalize(latest::follow(&self.path.join("latest"))).ok();
-        let own = latest.and_then(|latest| {
-            newest_first(&self.path).find(|night| night.file_name() == latest.file_name())
-        });
-        let mut candidates = Vec::from_iter(own.into_iter().chain(self.newest_until_now()));
-        candidates.dedup();
-        for night in candidates {
+        for night in last_begun(&self.path) {
             let journal = NightJournal::open(&night.join(JOURNAL))?;
             if let Some(journal) = journal.filter(|journal| journal.over.is_none()) {
                 return Ok(Some((night, journal)));
@@ -130,13 +141,7 @@ impl Nights {
 
     /// Returns true if another night has begun since this one.
     pub fn has_later_than(&self, night: &Path) -> bool {
-        self.newest_until_now().is_some_and(|newest| newest.as_path() > night)
-    }
-
-    fn newest_until_now(&self) -> Option<PathBuf> {
-        let now = name_of_now();
-        let is_in_future = |name: String| name.len() == now.len() && name > now;
-        newest_first(&self.path).find(|night| !is_in_future(name_of(night)))
+        newest_until_now(&self.path).is_some_and(|newest| newest.as_path() > night)
     }
 
     /// Points `latest` at a night.

@@ -148,8 +148,15 @@ mod tests {
         config.nemesis.faults = vec!["pause-leader".into()];
         let (plan, label) = (Plan::draw(config).expect("a plan"), "a".into());
         let mut matrix = Matrix::default();
-        matrix.cells =
-            vec![Cell { label, arguments: vec![], seed: 1, plan, time_ms: 1, place: vec![] }];
+        matrix.cells = vec![Cell {
+            label,
+            arguments: vec![],
+            seed: 1,
+            plan,
+            options: harness::OutputOptions::default(),
+            time_ms: 1,
+            place: vec![],
+        }];
         summarize::summary(&Results {
             matrix,
             ..Results::new(folder.path().into(), journal, Stored::default(), ExitCodes::EXAMPLE)

@@ -6,19 +6,14 @@ use crate::{
     nightly::{
         records::header::NightHeader,
         scheduling::{agenda_tests::agenda, forecast::Forecast},
-        settings::{NightSettings, Span, swept},
+        settings::{NightSettings, Span, fixtures::on_embedded, swept},
     },
 };
 use HandshakeError::{Failed, Rejected, Unsupported};
 use nemesis::Verb;
-use plan::config::Config;
 
 const ALL: [&str; 4] =
     ["client-raw-faults", "client-transactions-faults", "client-transactions", "client-raw"];
-
-fn read(_: &[String]) -> Result<Plan, String> {
-    Plan::draw(Config::default()).map_err(|error| error.to_string())
-}
 
 fn settings(limit_s: u64) -> NightSettings {
     NightSettings {
@@ -46,7 +41,7 @@ fn fitted(responses: &str, past: &[PastNight]) -> Matrix {
         'r' => Err(Rejected("no".into())),
         _ => Err(Failed("it exited".into())),
     };
-    let mut matrix = swept::of(&settings(900), 1, &read).expect("a sweep");
+    let mut matrix = swept::of(&settings(900), 1, &on_embedded(&settings(900))).expect("a sweep");
     let tests = tests_of(&matrix);
     assert_eq!(candidates(&tests).len(), responses.len());
     keep_supported(&mut matrix, &tests, responses.chars().map(response).collect(), past);
@@ -94,7 +89,7 @@ fn a_program_without_pessimistic_transactions_gets_optimistic_ones() {
 #[test]
 fn even_the_shortest_run_under_faults_requires_a_whole_pause_and_a_whole_kill() {
     for seed in 0..8 {
-        let matrix = swept::of(&settings(20), seed, &read).expect("a sweep");
+        let matrix = swept::of(&settings(20), seed, &on_embedded(&settings(20))).expect("a sweep");
         for Test { cell, .. } in &tests_of(&matrix)[..2] {
             assert!(cell.plan.strict);
             for action in [Verb::Pause, Verb::Kill] {
@@ -110,10 +105,10 @@ fn even_the_shortest_run_under_faults_requires_a_whole_pause_and_a_whole_kill() 
 fn they_follow_the_standard_test_whatever_the_limit() {
     for limit_s in [20, 150, 900] {
         let settings = settings(limit_s);
-        let mut matrix = swept::of(&settings, 1, &read).expect("a sweep");
+        let mut matrix = swept::of(&settings, 1, &on_embedded(&settings)).expect("a sweep");
         matrix.longest_waiting_first(|label| Some(usize::from(label.starts_with("client-"))));
         let header = NightHeader::now(1, settings.clone());
-        let mut agenda = agenda((&header, &[]), &matrix, (&[], Path::new("none")), &read);
+        let mut agenda = agenda((&header, &[]), &matrix, (&[], Path::new("none")), on_embedded);
         let forecast = Forecast::of(&mut agenda, &header, Vec::new()).expect("a forecast");
         let tests = forecast.turns.into_iter().map(|turn| turn.test);
         let tests: Vec<Test> =
