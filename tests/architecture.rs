@@ -1,5 +1,6 @@
 //! The dependencies between the crates, as ARCHITECTURE.md lists them, checked against Cargo's own
-//! view. The bans on clocks, randomness and `exit` are lints: see `clippy.toml`.
+//! view. The bans on clocks, randomness and `exit` are lints: see `clippy.toml`. The imports within
+//! each crate are tested in `module-graph`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -63,120 +64,6 @@ fn crates_use_exactly_the_crates_that_the_map_lists() {
         assert!(needed.is_subset(&before), "{name} uses a crate that is listed after it");
         before.insert(name);
     }
-}
-
-/// The source folders of the program's own crates.
-const PROGRAM: [&str; 10] = [
-    "src",
-    "crates/text/src",
-    "crates/run-directory/src",
-    "crates/plan/src",
-    "crates/workload/src",
-    "crates/targets/src",
-    "crates/judge/src",
-    "crates/run/src",
-    "crates/report/src",
-    "crates/campaigns/src",
-];
-
-/// Circles of a crate's top modules that are allowed, each with its reason.
-const CIRCLES: [(&str, &[&str], &str); 0] = [];
-
-/// Returns the top modules of a crate, each with the modules that it names by `crate::`.
-fn modules(source: &Path) -> BTreeMap<String, BTreeSet<String>> {
-    let mut known: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for (file, code) in sources(source) {
-        let below = Path::new(&file).strip_prefix(source).expect("below").to_owned();
-        let top = below.components().next().expect("a part").as_os_str().to_string_lossy();
-        let top = top.trim_end_matches(".rs").to_owned();
-        if matches!(&*top, "lib" | "main") {
-            continue;
-        }
-        let code: String = code
-            .lines()
-            .filter(|line| !line.trim_start().starts_with("//"))
-            .flat_map(|line| [line, "\n"])
-            .collect();
-        let named = known.entry(top).or_default();
-        for after in code.split("crate::").skip(1) {
-            if let Some(list) = after.strip_prefix('{') {
-                named.extend(first_names(list));
-            } else {
-                named.insert(name_at(after));
-            }
-        }
-    }
-    let all: BTreeSet<String> = known.keys().cloned().collect();
-    for (top, named) in &mut known {
-        named.retain(|name| all.contains(name) && name != top);
-    }
-    known
-}
-
-fn name_at(text: &str) -> String {
-    text.chars().take_while(|it| it.is_ascii_alphanumeric() || *it == '_').collect()
-}
-
-/// Returns the first name of each path in a list of imports, which begins behind its brace.
-fn first_names(list: &str) -> Vec<String> {
-    let (mut names, mut depth, mut begins) = (Vec::new(), 0, true);
-    for (at, character) in list.char_indices() {
-        match character {
-            '{' => depth += 1,
-            '}' if depth == 0 => break,
-            '}' => depth -= 1,
-            ',' if depth == 0 => begins = true,
-            it if begins && it.is_ascii_alphabetic() => {
-                names.push(name_at(&list[at..]));
-                begins = false;
-            }
-            _ => {}
-        }
-    }
-    names
-}
-
-/// Returns all modules that can be reached from a module.
-fn reached<'a>(from: &'a str, known: &'a BTreeMap<String, BTreeSet<String>>) -> BTreeSet<&'a str> {
-    let (mut seen, mut open) = (BTreeSet::new(), vec![from]);
-    while let Some(next) = open.pop() {
-        for name in known.get(next).into_iter().flatten() {
-            if seen.insert(name.as_str()) {
-                open.push(name);
-            }
-        }
-    }
-    seen
-}
-
-#[test]
-fn modules_of_the_program_have_no_circle_but_those_listed() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut found: Vec<(&str, Vec<String>)> = Vec::new();
-    for source in PROGRAM {
-        let known = modules(&root.join(source));
-        for module in known.keys() {
-            let mut circle: Vec<String> = reached(module, &known)
-                .into_iter()
-                .filter(|other| reached(other, &known).contains(module.as_str()))
-                .map(str::to_owned)
-                .collect();
-            circle.sort();
-            if circle.contains(module) && !found.iter().any(|(_, it)| *it == circle) {
-                found.push((source, circle));
-            }
-        }
-    }
-    let listed: Vec<(&str, Vec<String>)> = CIRCLES
-        .iter()
-        .map(|(source, circle, _)| (*source, circle.iter().map(|it| (*it).to_owned()).collect()))
-        .collect();
-    assert_eq!(found, listed, "cut the circle, or list it here with its reason");
-}
-
-#[test]
-fn names_in_a_list_of_imports_are_found() {
-    assert_eq!(first_names("a::{b, c}, d, e::f as g}; use x"), ["a", "d", "e"]);
 }
 
 #[test]
