@@ -21,6 +21,7 @@ mod fault_times;
 mod gaps;
 mod impairments;
 mod intervals;
+mod migrate;
 mod observation;
 mod outages;
 mod pd;

@@ -56,7 +56,7 @@ pub struct Setup {
     #[serde(default)]
     pub chose_lengths: bool,
     /// The checks that must have a result at the end of the run. [`Check::Service`] stands for
-    /// [`Observation::Served`], and each other one for a [`Wait`]. Earlier releases wrote no list.
+    /// [`Observation::Served`], and each other one for a [`Wait`]. Without a list, they are inferred.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub required: Option<Vec<Check>>,
     /// The number of PD's members, if the run keeps asking each for timestamps.
