@@ -63,8 +63,10 @@ fn printed_commands_lead_to_the_operations_the_fault_and_a_small_plan() {
     let listing = place.expect(&list, 0);
     assert!(listing.contains("resume store-") && listing.contains("WRONG"), "{listing}");
     let key = list.split(' ').skip_while(|it| *it != "--key").nth(1).expect("a key");
-    let file = run
-        .join(format!("counterexample-{}.jsonl", judge::evidence::counterexamples::file_name(key)));
+    let file = run.join(format!(
+        "counterexample-{}.jsonl",
+        judge::diagnosis::counterexamples::file_name(key)
+    ));
     let why = |said: &str| said.lines().find(|it| it.starts_with("why?")).map(str::to_owned);
     assert_eq!(why(&place.expect("minimize runs/latest", 1)), why(&summary));
     assert_eq!(fs::read(place.at("minimal.jsonl")).ok(), fs::read(file).ok());

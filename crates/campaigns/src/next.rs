@@ -1,7 +1,7 @@
 //! The `next` row that ends every failure: the commands that lead towards its cause.
 
 use explain::Explanation;
-use judge::{Verdict, evidence::counterexamples};
+use judge::{Verdict, diagnosis::counterexamples};
 use plan::{Plan, kind::Reduction};
 use report::Form;
 use run_directory::{RunDirectory, shown_path};

@@ -10,7 +10,7 @@ use crate::{CampaignError, attempts::Attempts};
 use findings::Failure;
 use judge::{
     RunVerdict, Verdict,
-    evidence::chances::{Chances, Moment, Way},
+    diagnosis::chances::{Chances, Moment, Way},
 };
 use parking_lot::Mutex;
 use plan::{Branch, Plan};

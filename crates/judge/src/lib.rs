@@ -5,12 +5,12 @@
 //!
 //! Begin with [`check_history`]. It passes the events to the [`measurements`], which fill the
 //! [`run_reports`], and to the [`checks`], which return findings and reports of their own. The
-//! findings go through [`excuses`] into the [`verdict`], and [`evidence`] explains the failures.
+//! findings go through [`excuses`] into the [`verdict`], and [`diagnosis`] explains the failures.
 
 pub mod checks;
 pub mod coverage;
+pub mod diagnosis;
 mod error;
-pub mod evidence;
 pub mod excuses;
 mod input;
 mod json_fields;

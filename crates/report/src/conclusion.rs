@@ -8,7 +8,7 @@ use crate::{
         frame::Form,
     },
 };
-use judge::{JudgeError, KeysListed, RunVerdict, Verdict, evidence::counterexamples};
+use judge::{JudgeError, KeysListed, RunVerdict, Verdict, diagnosis::counterexamples};
 use run_directory::{RunDirectory, shown, shown_path, write_whole};
 use std::io::IsTerminal;
 use text::complain;

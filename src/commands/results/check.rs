@@ -14,7 +14,7 @@ use campaigns::{
     redacted_run::RedactedRun,
 };
 use histories::Source;
-use judge::{Judging, Verdict, evidence::counterexamples, merge::parts::kept};
+use judge::{Judging, Verdict, diagnosis::counterexamples, merge::parts::kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, budget_flags};
 use run_directory::{OutputKind, RunDirectory};

@@ -17,7 +17,7 @@ use histories::{
     export::{Keys, Splitter, edn, elle},
     jsonl::Text,
 };
-use judge::evidence::counterexamples::file_name;
+use judge::diagnosis::counterexamples::file_name;
 use run_directory::{OutputKind, RunDirectory, output::EDN_MARK, run_archive};
 use std::{
     collections::BTreeMap,

@@ -13,7 +13,7 @@ use crate::{
 };
 use campaigns::next::Next;
 use checker::{Counterexample, Validity};
-use judge::{Verdict, evidence::counterexamples};
+use judge::{Verdict, diagnosis::counterexamples};
 use run_directory::RunDirectory;
 use text::{complain, words::counted};
 

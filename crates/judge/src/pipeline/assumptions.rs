@@ -1,6 +1,6 @@
 //! What the importer had to assume about a history, and what follows from that for its verdict.
 
-use crate::{Verdict, evidence::counterexamples};
+use crate::{Verdict, diagnosis::counterexamples};
 use checker::{Counterexample, HistoryVerdict, Validity};
 use evidence::Header;
 use histories::{Answer, Outcome, Process, What, import::Assumed, number_in_file};

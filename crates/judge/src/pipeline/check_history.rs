@@ -17,7 +17,7 @@ use crate::{
     JudgeError, Verdict,
     checks::{self, Listed, requests},
     coverage::CoverageFinder,
-    evidence::{
+    diagnosis::{
         explaining::{self, Gathered},
         failed_transactions,
         raft_episodes::EpisodeFinder,
@@ -200,7 +200,7 @@ fn store_checked(verdict: &mut Verdict, mut checked: HistoryVerdict, input: Inpu
 /// The places in an imported file of the operations that counterexamples and explanations show.
 fn places_of(verdict: &Verdict, positions: &FilePositions) -> Places {
     let mut operations: BTreeSet<u64> = BTreeSet::new();
-    for (_, counterexample) in crate::evidence::counterexamples::of(&verdict.checked) {
+    for (_, counterexample) in crate::diagnosis::counterexamples::of(&verdict.checked) {
         operations.extend(&counterexample.operations);
     }
     for explanation in &verdict.explanations {

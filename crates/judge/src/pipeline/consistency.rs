@@ -5,7 +5,7 @@
 
 use crate::{
     JudgeError,
-    evidence::explaining::Gathered,
+    diagnosis::explaining::Gathered,
     input::{Input, Judging},
 };
 use checker::{Collector, Engine, History, HistoryVerdict, Options, ProofLine, ReadAgain};

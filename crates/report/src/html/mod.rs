@@ -29,7 +29,7 @@ use evidence::records::ending::EndedEarly;
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
 use histories::{ReadError, ReadOptions, Source};
-use judge::{JudgeError, Verdict, evidence::chances::Chances};
+use judge::{JudgeError, Verdict, diagnosis::chances::Chances};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
@@ -141,7 +141,7 @@ fn page(
     };
     let Shown { data, left_out } = Shown::of(run, judged, &facts);
     let explored =
-        Explored::of(reading, judged, judge::evidence::explaining::run_of(history).as_ref());
+        Explored::of(reading, judged, judge::diagnosis::explaining::run_of(history).as_ref());
     let title = title(run);
     let repeat =
         Plan::read(&run.plan()).and_then(|plan| plan.repeated_by(Path::new("plan.json"))).ok();

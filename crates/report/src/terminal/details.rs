@@ -13,7 +13,7 @@ use super::{
 use findings::{Kind, Severity};
 use judge::{
     RunVerdict, Verdict,
-    evidence::counterexamples,
+    diagnosis::counterexamples,
     measurements::{
         experiment::{ExperimentResult, Weight},
         fault_effect::FaultJudged,

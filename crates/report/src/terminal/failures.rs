@@ -12,7 +12,7 @@ use explain::{Explanation, Happening, Part, Step, words::repetition};
 use findings::{Kind, Severity};
 use judge::{
     Verdict,
-    evidence::counterexamples::{places, size_note},
+    diagnosis::counterexamples::{places, size_note},
 };
 use text::words::shortened;
 

@@ -13,7 +13,7 @@ use checker::{
 };
 use explain::timeline::{Recording, Timeline};
 use histories::{Attempt, EventRef, Format, Key, Process, ReadError, jsonl::Text};
-use judge::{Verdict, evidence::explaining::run_of};
+use judge::{Verdict, diagnosis::explaining::run_of};
 use std::collections::BTreeMap;
 use text::words::counted;
 

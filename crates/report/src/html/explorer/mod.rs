@@ -23,7 +23,7 @@ pub use words::key as key_name;
 use checker::TransactionsVerdict;
 use judge::{
     Verdict,
-    evidence::counterexamples::{edge_label, title_in},
+    diagnosis::counterexamples::{edge_label, title_in},
 };
 use run_directory::RunDirectory;
 use serde_json::{Value, json};

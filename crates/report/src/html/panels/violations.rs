@@ -4,7 +4,7 @@ use super::units::{rounded, seconds};
 use crate::html::thinned::NOTABLE_MAX;
 use judge::{
     Verdict,
-    evidence::chances::{Chances, Way},
+    diagnosis::chances::{Chances, Way},
 };
 use serde_json::{Value, json};
 

@@ -7,7 +7,7 @@ use super::link;
 use checker::{Anomalous, TransactionsVerdict};
 use judge::{
     Verdict,
-    evidence::counterexamples::{edge_label, size_note, title_in},
+    diagnosis::counterexamples::{edge_label, size_note, title_in},
 };
 use maud::{Html, html};
 

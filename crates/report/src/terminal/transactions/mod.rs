@@ -13,7 +13,7 @@ use super::{
 };
 use checker::{Anomalous, AnomalyKind, TransactionsVerdict};
 use explain::Protocol;
-use judge::{Verdict, evidence::counterexamples::cycle_line};
+use judge::{Verdict, diagnosis::counterexamples::cycle_line};
 use text::words::{listed, shortened, wrapped};
 
 /// The maximal number of characters shown of a sentence.

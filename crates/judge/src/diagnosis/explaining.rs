@@ -168,9 +168,9 @@ pub(crate) fn add(
         (history.brief_traces(&keys), gathered.recording.finish(files.as_ref()));
     run.explanations =
         explain::explain(&run.case(&traces, &gathered.transactions, &timeline, files.as_ref()));
-    crate::evidence::counterexamples::aligned::align(run, &history, &traces, options);
-    crate::evidence::counterexamples::marks::move_to_wrong_transactions(run);
-    crate::evidence::counterexamples::further::draw(run);
+    crate::diagnosis::counterexamples::aligned::align(run, &history, &traces, options);
+    crate::diagnosis::counterexamples::marks::move_to_wrong_transactions(run);
+    crate::diagnosis::counterexamples::further::draw(run);
     timeline
 }
 
@@ -271,7 +271,7 @@ impl Verdict {
         let (anomalies, others) = failures.partition(|it| it.check == OPERATIONS);
         Case {
             anomalies,
-            troubles: crate::evidence::troubles::of(self, others, timeline, files),
+            troubles: crate::diagnosis::troubles::of(self, others, timeline, files),
             checked: &self.checked,
             traces,
             transactions,
