@@ -12,8 +12,8 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::json;
 
-use crate::AnyError;
 use crate::child::time;
+use crate::error::AnyError;
 use crate::files::{check, medians};
 
 const KEYS: usize = 1_000;

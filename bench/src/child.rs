@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike;
 
-use crate::AnyError;
 use crate::engine::{Measured, peak_bytes, resident_bytes, ticked_seconds};
+use crate::error::AnyError;
 
 /// The end of a measurement.
 #[derive(Debug)]

@@ -9,8 +9,8 @@ use std::process::{Command, Stdio};
 
 use clap::ValueEnum;
 
-use crate::AnyError;
 use crate::child::{Whole, whole_with_codes};
+use crate::error::AnyError;
 use crate::shapes::{self, Shape, Validity};
 
 /// Each command's name, its arguments, and its exit codes for a valid and an invalid history.

@@ -11,7 +11,7 @@ use checker::{Collector, Engine, Options, check};
 use histories::ReadError;
 use serde::{Deserialize, Serialize};
 
-use crate::AnyError;
+use crate::error::AnyError;
 
 /// The result of a measurement.
 #[derive(Debug, Clone, Serialize, Deserialize)]

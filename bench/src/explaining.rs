@@ -11,9 +11,9 @@ use histories::{Answer, Operation, Outcome, Value, What};
 use judge::Judging;
 
 use crate::{
-    AnyError,
     child::{median, time},
     engine::ticked_seconds,
+    error::AnyError,
     generate::{Shape, generate},
 };
 
@@ -133,7 +133,7 @@ fn write(file: &Path, row: &Row, operations: u64) -> Result<(), AnyError> {
         stale: true,
         seed: 1,
     };
-    let mut writer = crate::writer(file, shape.seed)?;
+    let mut writer = crate::history_file::writer(file, shape.seed)?;
     let (mut older, mut reads) = (BTreeMap::<_, Value>::new(), 0);
     generate(&shape, |mut event| {
         if let What::Complete(Operation::Get { key }, Outcome::Ok(Answer::Got(Some(value)))) =

@@ -7,8 +7,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::AnyError;
 use crate::child::{Whole, median, time, whole};
+use crate::error::AnyError;
 use crate::generate::Shape;
 
 /// Prints the growth of time and memory: the cost of the program for histories of several sizes.
@@ -24,7 +24,7 @@ pub fn growth(
     let mut first = None;
     for &operations in sizes {
         let file = directory.join(format!("growth-{operations}.jsonl"));
-        crate::write_history(&file, &Shape { operations, ..shape.clone() })?;
+        crate::history_file::write_history(&file, &Shape { operations, ..shape.clone() })?;
         let checks: Result<Vec<Whole>, AnyError> =
             (0..repetitions).map(|_| check(program, &file, directory)).collect();
         std::fs::remove_file(&file)?;

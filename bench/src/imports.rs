@@ -12,8 +12,8 @@ use clap::ValueEnum;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use crate::AnyError;
 use crate::child::time;
+use crate::error::AnyError;
 use crate::files::{check, medians};
 
 const CLIENTS: usize = 16;

@@ -9,23 +9,22 @@ mod child;
 mod commands;
 mod contention;
 mod engine;
+mod error;
 mod explaining;
 mod files;
 mod generate;
+mod history_file;
 mod imports;
 mod scaling;
 mod shapes;
 mod table;
 
-use std::fs::File;
-use std::io::{BufWriter, Write};
+use std::io::BufWriter;
 use std::path::{Path, PathBuf};
 
 use checker::Engine;
 use clap::{Parser, Subcommand};
-use histories::{Header, jsonl::Writer};
-
-type AnyError = Box<dyn std::error::Error>;
+use error::AnyError;
 
 /// Measure the cost of the checker
 #[derive(Debug, Parser)]
@@ -201,23 +200,4 @@ fn program_or_sibling(program: Option<PathBuf>) -> Result<PathBuf, AnyError> {
         return Err(format!("{path} does not exist: build it with cargo build --release").into());
     }
     Ok(program)
-}
-
-fn write_history(file: &Path, shape: &generate::Shape) -> Result<(), AnyError> {
-    let mut writer = writer(file, shape.seed)?;
-    generate::generate(shape, |event| writer.write(&event))?;
-    writer.finish()?;
-    Ok(())
-}
-
-/// Opens a history file; `-` is standard output.
-fn writer(file: &Path, seed: u64) -> Result<Writer<BufWriter<Box<dyn Write>>>, AnyError> {
-    let sink: Box<dyn Write> = if file.as_os_str() == "-" {
-        Box::new(std::io::stdout().lock())
-    } else {
-        Box::new(File::create(file)?)
-    };
-    let mut header = Header::default();
-    header.fields.insert("seed".to_owned(), seed.into());
-    Ok(Writer::new(BufWriter::with_capacity(1 << 20, sink), &header)?)
 }

@@ -10,9 +10,9 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::AnyError;
 use crate::child::time;
 use crate::contention::{write_range_deletes, write_waits};
+use crate::error::AnyError;
 use crate::files::{check, medians};
 
 const KEYS: u64 = 10;

@@ -14,7 +14,7 @@ use histories::{
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use crate::AnyError;
+use crate::error::AnyError;
 
 const SEED: u64 = 1;
 const OPEN_MAX: usize = 8;
@@ -84,7 +84,7 @@ pub fn write(file: &Path, shape: Shape, validity: Validity, size: u64) -> Result
         keys: BTreeMap::new(),
         has_timestamps: shape != Shape::UntimedQueue,
     };
-    let mut writer = crate::writer(file, SEED)?;
+    let mut writer = crate::history_file::writer(file, SEED)?;
     let mut index = 0;
     let mut record = |client, what| {
         let process = Process::Client(client);

@@ -11,8 +11,8 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::AnyError;
 use crate::child::{Bounds, Ended, run};
+use crate::error::AnyError;
 use crate::generate::Shape;
 
 /// A row: its name, its history, and the number of repetitions of the fast engine.
@@ -85,7 +85,7 @@ pub fn print(bounds: Bounds, only: Option<&str>) -> Result<(), AnyError> {
             continue;
         }
         let file = directory.path().join("history.jsonl");
-        crate::write_history(&file, &shape)?;
+        crate::history_file::write_history(&file, &shape)?;
         let program = std::env::current_exe()?;
         let engine = |name: &str, repetitions: &str| {
             let mut command = Command::new(&program);
