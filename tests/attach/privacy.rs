@@ -4,7 +4,7 @@
 use super::servers::Servers;
 use crate::place::{BINARY, Place, outcome};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use client::{DirectClient, DirectOptions, RawKv};
+use client::{DirectClient, DirectOptions, RawKv, RequestOutcome};
 use flate2::read::ZlibDecoder;
 use histories::Operation;
 use serde_json::{Value, json};
@@ -56,13 +56,16 @@ impl Site {
         for key in FOREIGN_KEYS.map(|key| key.as_bytes().to_vec()) {
             let put = Operation::Put { key: key.clone(), value: MARKER.into(), ttl_s: None };
             site.place.await_that("a foreign bound", || {
-                site.servers.runtime.block_on(async {
-                    client.execute(&put, Duration::from_secs(5)).await;
+                let reply = site.servers.runtime.block_on(async {
+                    let reply = client.execute(&put, Duration::from_secs(5)).await;
                     for region in pd.first_regions(&key, None, 1).await.unwrap_or_default() {
                         let _ = pd.split_region(region.id, std::slice::from_ref(&key)).await;
                     }
+                    reply
                 });
-                site.servers.boundaries().contains(&key)
+                // The split at the first key can make the put of the second fail.
+                matches!(reply.outcome, RequestOutcome::Ok(_))
+                    && site.servers.boundaries().contains(&key)
             });
         }
         let script = SCRIPT.replace("TESTER", BINARY);

@@ -136,8 +136,10 @@ fn the_published_plans_are_their_converted_originals() {
     let originals = plans_in("plans-version-1.tar.zst");
     assert_eq!(originals.len(), 54);
     for (name, old) in originals {
-        let plan = Plan::parse(old.to_string().as_bytes()).expect(&name);
+        let mut plan = Plan::parse(old.to_string().as_bytes()).expect(&name);
         assert_same_faults(&name, &old, &plan);
+        // A published plan passes only if each of its faults takes effect.
+        plan.strict |= !plan.faults.is_empty();
         let published = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/plans").join(&name);
         assert_eq!(Plan::read(&published).expect(&name), plan, "{name}");
     }

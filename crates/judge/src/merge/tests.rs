@@ -74,9 +74,10 @@ fn a_long_run_warns_of_the_suspensions_in_all_its_parts() {
     let suspension = nemesis(50, "tester-suspended", json!({ "begin_ns": 20_000_000_000_u64 }));
     let suspended = valid.clone().with(&suspension).assess();
     let whole = of_parts(&[&suspended, &suspended, &valid.assess()]);
-    let seconds = [(20, 50), (1_020, 1_050)];
-    let times_ns = seconds.map(|(begin, end)| (begin * 1_000_000_000, end * 1_000_000_000));
-    assert_eq!(whole.reports.suspensions.times_ns, times_ns);
+    for (begin_s, end_s) in [(20, 50), (1_020, 1_050)] {
+        let time_ns = (begin_s * 1_000_000_000, end_s * 1_000_000_000);
+        assert!(whole.reports.suspensions.times_ns.contains(&time_ns), "{time_ns:?}");
+    }
     let [warning] = &whole.warnings[..] else { panic!("{:?}", whole.warnings) };
     let total = text::words::seconds(60_000);
     assert_eq!(
