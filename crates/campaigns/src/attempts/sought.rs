@@ -1,4 +1,8 @@
-//! [`Sought`]: the failure that attempts are meant to show again, and what they can skip for it.
+//! [`Sought`]: a failure that a campaign such as `shrink` or `bisect` tries to reproduce.
+//!
+//! It is built from the verdict of the run that failed. Each later run is an [`Attempt`]:
+//! [`Sought::aim`] makes its plan end as early as this failure allows, and [`Sought::answer`] decides
+//! whether it reproduced the failure.
 
 use super::Attempt;
 use checker::Validity;
@@ -7,7 +11,7 @@ use judge::Verdict;
 use plan::Plan;
 use serde::{Deserialize, Serialize};
 
-/// A failure that has been seen.
+/// A failure to reproduce.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(crate) struct Sought {
@@ -15,27 +19,32 @@ pub(crate) struct Sought {
     pub focus: Focus,
 }
 
-/// What a run says about its failure, beyond its identity. The default assumes nothing.
+/// How to recognise the failure, and how much of a run it needs. The default assumes nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(crate) struct Focus {
     cause: Cause,
-    /// True if another failure came first, at which `--fail-fast` would stop.
+    /// True if attempts must not use `--fail-fast`, which would stop at another, earlier failure.
     runs_to_end: bool,
-    /// True if the clients' history or a crash during their work showed it.
+    /// True if the clients' history or a crash during their work showed it, so that attempts can
+    /// skip the comparison of replicas and the audit.
     is_brief: bool,
-    /// True if it has [`Leeway::AnyAnomaly`].
+    /// True if any anomaly of transactions counts as this failure ([`Leeway::AnyAnomaly`]).
     #[serde(default)]
     is_any_anomaly: bool,
 }
 
-/// Known bugs can look like any other, so they do not stand in for a new one, or for each other.
+/// The bug to which a finding must be attributed to count as this failure. A known bug can have the
+/// same symptom as a new one or as another known one, so the symptom alone is not enough.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Cause {
     #[default]
+    /// Any finding with the same symptom counts.
     Any,
+    /// Only one with the same symptom that is not attributed to a known bug.
     New,
+    /// Any failure that is attributed to the known bug of this name.
     Registered(String),
 }
 
@@ -49,16 +58,18 @@ impl Sought {
     pub fn named(run: &Verdict, identity: &BugId) -> Option<Self> {
         let has_identity = |finding: &&Finding| BugId::of(finding) == *identity;
         let own: Vec<_> = run.findings.iter().filter(has_identity).cloned().collect();
-        // The other anomalies of its history are its symptoms, and any of them may show next time.
+        // One bug often causes several anomalies in a history, and any of them may show next time.
+        // So if these findings are part of the run's main failure, seek that failure.
         if !own.is_empty()
-            && let Some(whole) = Self::of(run)
-            && own.iter().all(|finding| finding.check == judge::OPERATIONS && whole.is(finding))
+            && let Some(main) = Self::of(run)
+            && own.iter().all(|finding| finding.check == judge::OPERATIONS && main.is(finding))
         {
-            return Some(whole);
+            return Some(main);
         }
         Self::among(run, &own)
     }
 
+    /// Returns the failure that `findings` show. They are some or all of the findings of `run`.
     fn among(run: &Verdict, findings: &[Finding]) -> Option<Self> {
         let failure = Failure::of(findings)?;
         let first = findings::ranked(findings).into_iter().next()?;
@@ -66,6 +77,8 @@ impl Sought {
         let is_any_anomaly = first.kind == Kind::Isolation && !run.setup.versions.is_empty();
         let focus = Focus { cause, is_any_anomaly, ..Focus::default() };
         let mut sought = Self { failure, focus };
+
+        // Of the findings at which `--fail-fast` would stop, does another precede this failure?
         let stops_run = |finding: &&Finding| {
             finding.severity.is_failure() && (finding.known.is_none() || sought.is_registered())
         };
@@ -119,16 +132,16 @@ impl Sought {
         attempt.findings().iter().any(|finding| self.is(finding))
     }
 
-    /// Returns what an attempt says about it. One that failed otherwise may have stopped before it
-    /// could show, so it says nothing.
+    /// Returns `Invalid` if an attempt reproduced the failure, and `Valid` if it ran to its end
+    /// without it. One that failed otherwise may have stopped too early, so it is `Unknown`.
     pub fn answer(&self, attempt: &Attempt) -> Validity {
         let Ok(judged) = &attempt.judged else { return Validity::Unknown };
         let findings = &judged.findings;
-        let is_whole = judged.workload.ended_early.is_none()
+        let is_complete_without_symptom = judged.workload.ended_early.is_none()
             && !findings.iter().any(|finding| self.is_like(finding));
         match standing(findings) {
             _ if self.is_shown_by(attempt) => Validity::Invalid,
-            Standing::Valid | Standing::Known if is_whole => Validity::Valid,
+            Standing::Valid | Standing::Known if is_complete_without_symptom => Validity::Valid,
             _ => Validity::Unknown,
         }
     }

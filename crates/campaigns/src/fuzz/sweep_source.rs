@@ -1,4 +1,9 @@
-//! Runs the [sweep](super::sweep) as a search, in the order that its agenda chooses.
+//! Runs the [sweep](super::sweep), which is what `fuzz` does by default on real binaries.
+//!
+//! A sweep has three kinds of test: plans that failed in earlier searches, *probes* (short fixed
+//! tests of one mechanism each), and *rounds* of faults on a long-lived cluster. This file lists
+//! them for an [`Agenda`], which chooses the next test that fits the time left, and adapts that
+//! agenda to the [`Source`] from which a search takes its runs.
 
 use super::{
     Fix, Fuzzing, Space, generate, is_upgrade, search,
@@ -13,13 +18,14 @@ use crate::{
 use judge::RunVerdict;
 use std::{path::Path, time::Duration};
 
-/// The limit of a search that only its number of runs ends.
+/// Stands in for the time limit of a search that is limited only by its number of runs.
 const ENDLESS: Duration = Duration::from_hours(1_000_000);
 
-/// The agenda of a sweep, as the source of `fuzz`.
+/// Supplies a search with the tests of a sweep.
 struct Scheduled {
     space: Space,
     agenda: Agenda,
+    /// The tests that could not be planned, until the search takes them to report them as skipped.
     impossible: Vec<Skipped>,
 }
 
@@ -38,7 +44,8 @@ pub fn run_sweep(
 }
 
 impl Scheduled {
-    /// `earlier` has the seeds that failed in earlier searches, each with its space.
+    /// `earlier` has the seeds that failed in earlier searches, each with the space of options
+    /// from which it generates its plan.
     fn new(
         fuzzing: &Fuzzing,
         jobs: u32,
@@ -52,25 +59,26 @@ impl Scheduled {
             usize::try_from(runs_max).unwrap_or(usize::MAX).saturating_sub(earlier.len());
         let mut tests = Tests::default();
         let mut impossible = Vec::new();
-        for (place, (seed, space)) in
-            (0..runs_max).zip(earlier).filter(|(place, _)| shard.has_place(*place))
-        {
+
+        // Earlier failures run again as regression tests. Each shard takes its share of them.
+        let numbered = (0..runs_max).zip(earlier);
+        for (place, (seed, space)) in numbered.filter(|(place, _)| shard.has_place(*place)) {
             let label = format!("regression-{place}");
             let plan = generate::plan(seed, &space, None)?;
             tests.unresolved.push(label.clone());
-            tests.listed.push(Test::of_plan(
-                label,
-                Role::EarlierFailure { issue: None }.into(),
-                plan,
-            ));
+            let role = Role::EarlierFailure { issue: None };
+            tests.listed.push(Test::of_plan(label, role.into(), plan));
         }
+
+        // The probes. `probe.cluster` is a probe's position in the fixed order. Both sorts are
+        // stable, and move the probes whose key is true to the end.
         let mut pass = sweep.first_pass()?;
         if probes.is_empty() && time_max.is_some() {
             // Not all will fit, so searches with different seeds begin with different ones.
             let first = seed.wrapping_sub(1) % FIRST_PASS.len() as u64;
             pass.sort_by_key(|probe| probe.cluster < first);
         }
-        // A search cannot pass without it.
+        // The test of a rolling upgrade comes first, because a search cannot pass without it.
         pass.sort_by_key(|probe| {
             !probe.test.as_ref().is_ok_and(|test| is_upgrade(&test.cell.plan))
         });
@@ -80,16 +88,20 @@ impl Scheduled {
                 Err(probe) => impossible.push(probe.into()),
             }
         }
+
+        // The first group of rounds.
         if let Some(mut series) = sweep.series() {
-            let refused = series.plan_more(shard)?;
+            let why_no_rounds = series.plan_more(shard)?;
             let label = String::from(ROUNDS);
             let step = Role::Round { number: 1 }.into();
-            impossible.extend(refused.map(|why| Impossible { label, step, why }.into()));
+            impossible.extend(why_no_rounds.map(|why| Impossible { label, step, why }.into()));
             if !series.waiting.is_empty() {
                 tests.rounds.push(series);
             }
         }
+
         let ms = time_max.unwrap_or(ENDLESS).min(ENDLESS).as_millis() as u64;
+        // Which tests are shortened to the time left, instead of being skipped.
         let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
         let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
         if let Some(reason) = agenda.set_jobs(jobs as usize)

@@ -1,7 +1,8 @@
-//! Loads a folder of nights, and changes no file.
+//! Loads what earlier nightly runs stored in their folder (`nights/`), and changes no file.
 //!
-//! Records may be old, behind their nights or lost. What is returned is current, so that no other
-//! code has to know.
+//! The folder has a directory for each nightly run (a *night*), and a record of each bug. A record
+//! may be in an earlier format, missing, or stale because CI restored an older cache. Such records
+//! are rebuilt in memory from the recent nights, so that other code sees only current ones.
 
 use super::{
     migrate,
@@ -19,7 +20,7 @@ use super::{
 use crate::{CampaignError, known::KnownIssue};
 use std::path::{Path, PathBuf};
 
-/// Returns the recent nights and the records of bugs.
+/// Returns the recent nightly runs, the records of bugs, and notes on what could not be read.
 pub fn stored(folder: &Path) -> Result<Stored, CampaignError> {
     let (past, damaged) = PastNight::recent(folder, None);
     let store = bug_store(folder, &past)?;
@@ -27,14 +28,14 @@ pub fn stored(folder: &Path) -> Result<Stored, CampaignError> {
     Ok(Stored { past, store, notes })
 }
 
-/// Returns the same for a nightly run in which only these issues excuse bugs.
+/// Like [`stored`], but a bug is no longer excused by a known issue that is missing from `issues`.
 pub fn with_issues(folder: &Path, issues: &[KnownIssue]) -> Result<Stored, CampaignError> {
     let mut stored = stored(folder)?;
     stored.store.bugs.keep_declared(issues);
     Ok(stored)
 }
 
-/// Reads the records, and restores from the last nights those that are behind or missing.
+/// Reads the records of bugs, and rebuilds the stale and missing ones from the nightly runs in `past`.
 pub fn bug_store(folder: &Path, past: &[PastNight]) -> Result<BugStore, CampaignError> {
     let mut store = BugStore::read(folder, past)?;
     migrate::add_earlier_builds(&mut store.bugs, past);
@@ -44,7 +45,8 @@ pub fn bug_store(folder: &Path, past: &[PastNight]) -> Result<BugStore, Campaign
     Ok(store)
 }
 
-/// Returns a sentence about each directory that has no journal, and a summary that cannot be read.
+/// Returns a note on each directory that is not a nightly run: it has no journal, and its summary
+/// file cannot be read.
 fn foreign_directories(folder: &Path) -> Vec<String> {
     let is_foreign = |path: &PathBuf| {
         !path.join(folders::JOURNAL).exists()

@@ -1,5 +1,6 @@
-//! Infers how each read path ended, for reports that do not say.
+//! Infers whether each read path still served at the end of a run, for histories of earlier releases.
 //!
+//! A *read path* is a way to read data, such as the coprocessor or a backup, and has its own client.
 //! Earlier releases made no read after healing. Their report has only each path's number of reads,
 //! and a sentence that names its client. Such a path counts as served, unless its client fell
 //! silent long before the report.
@@ -49,16 +50,19 @@ impl PathResults {
         let sentences = report.findings.iter().map(|finding| finding.sentence.as_str());
         let clients: BTreeMap<&str, ClientId> = sentences.flat_map(clients_of_paths).collect();
         let mut paths = report.paths.clone();
+        // A report in the current format has results, which stay. A path without one was not read.
+        let has_results = !report.paths.is_empty();
         for path in report.counts.keys() {
             let client = clients.get(path.as_str()).copied();
             let is_silent = client.is_some_and(|client| self.has_stopped(client, at_ns));
-            let has_results = !report.paths.is_empty();
             let end = if is_silent || has_results { PathEnd::NotRead } else { PathEnd::Served };
             paths.entry(path.clone()).or_insert(PathReport::new(client, end));
         }
         paths
     }
 
+    /// Returns true if a client has been silent for too long at `at_ns`. A fault may explain its
+    /// silence, so the time counts from the first healing after its last success, if there is one.
     fn has_stopped(&self, client: ClientId, at_ns: u64) -> bool {
         let Some(served_ns) = self.served_ns.get(&client) else { return false };
         let next_healing_ns = self.healed_ns.iter().find(|healed_ns| *healed_ns > served_ns);

@@ -15,7 +15,14 @@ use histories::{Attempt, EventRef};
 /// Declares `all`, which returns the checks, and `Reports`, which has a field for each report.
 ///
 /// An entry is a check, followed by `=> field: Type as "key in verdict.json"` if it has a report.
-/// An empty report is omitted from the file, unless `Required` precedes its key.
+/// An empty report is omitted from the file, unless `Required` precedes its key. For example,
+///
+/// ```text
+/// AuditCheck::default() => audit: Option<Audit> as "audit";
+/// ```
+///
+/// adds the check to `all`, the field `Reports::audit`, the variant `AnyReport::audit`, and a line
+/// to each of `Reports::store` and `Reports::merge`. `checks/mod.rs` has the only invocation.
 macro_rules! check_list {
     (
         pub struct Reports;
@@ -63,12 +70,14 @@ macro_rules! check_list {
             }
         }
     };
+    // Internal rules: the element of `all` for a check without a report, and for one with a report.
     (@entry $check:expr) => {
         list::entry($check, |()| None)
     };
     (@entry $check:expr, $field:ident) => {
         list::entry($check, |report| Some(AnyReport::$field(Box::new(report))))
     };
+    // Internal rules: whether `verdict.json` omits an empty report.
     (@storage $key:literal) => {
         $crate::json_fields::Optional($key)
     };
@@ -78,7 +87,8 @@ macro_rules! check_list {
 }
 pub(super) use check_list;
 
-/// A [`Check`] as a trait object. `R` can hold the report of any check.
+/// A [`Check`] as a trait object, with the same methods. `Check` itself cannot be one, because each
+/// has its own type of report. `R` is the enum `AnyReport`, which the macro declares.
 pub(crate) trait AnyCheck<R>: EventReader {
     fn name(&self) -> &'static str;
 
@@ -91,6 +101,7 @@ pub(crate) trait AnyCheck<R>: EventReader {
     fn finish(self: Box<Self>, facts: &Facts<'_>) -> Outcome<Option<R>>;
 }
 
+/// Boxes a check. `wrap` puts its report into its variant of `R`, or returns `None` if it has none.
 pub(super) fn entry<C: Check, R: 'static>(
     check: C,
     wrap: fn(C::Report) -> Option<R>,

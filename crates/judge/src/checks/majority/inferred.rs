@@ -1,5 +1,8 @@
-//! Takes the epochs and outages of a history without `membership` records from indirect evidence:
-//! the faults' steps and the cluster samples.
+//! The majority check's fallback for a history without `membership` records.
+//!
+//! The check needs to know each region's voters over time (its *epochs*), and when stores were
+//! certainly down (the *outages*). Here both are inferred from the nemesis's events, and from the
+//! samples of the cluster's state in the run directory.
 
 use super::MajorityCheck;
 use crate::coverage::ClusterSamples;
@@ -11,6 +14,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+/// The indirect evidence. The check drops it when a record shows that the run has direct evidence.
 #[derive(Debug, Clone)]
 pub(super) struct Inference {
     memberships: InferredMemberships,
@@ -29,7 +33,7 @@ impl Inference {
 }
 
 impl MajorityCheck {
-    /// Takes what a nemesis event shows of the cluster.
+    /// Updates the epochs, the API version and the lease from a nemesis event.
     pub(super) fn infer(&mut self, step: &FaultEvent, is_completion: bool, at_ns: u64) {
         let Some(Inference { memberships, .. }) = &mut self.inference else { return };
         if let Some(members) = memberships.observe(step, is_completion, at_ns) {
@@ -39,7 +43,8 @@ impl MajorityCheck {
         self.lease_ms = memberships.lease_ms;
     }
 
-    /// Confirms the epochs and outages of the trials, once the whole history has been read.
+    /// Determines until when each epoch and outage certainly lasted, once the whole history has been
+    /// read. Only *trials* need that: the requests sent while a region seemed to lack a majority.
     pub(super) fn confirm_inferred(&mut self) {
         let Some(Inference { memberships, samples }) = &mut self.inference else { return };
         if self.trials.is_empty() {
@@ -48,10 +53,12 @@ impl MajorityCheck {
         if let Some(path) = samples.take() {
             memberships.add_samples(ClusterSamples::open(&path).all());
         }
-        let tried: BTreeSet<usize> = self.trials.iter().map(|trial| trial.epoch).collect();
-        for index in tried {
+        let epochs_of_trials: BTreeSet<usize> =
+            self.trials.iter().map(|trial| trial.epoch).collect();
+        for index in epochs_of_trials {
             let epoch = &mut self.epochs.all[index];
             let confirmed_ns = memberships.confirmed_ns(&epoch.members, epoch.reported_ns);
+            // An epoch that nothing confirms gets the time 0, which precedes every request.
             epoch.confirmed_ns = confirmed_ns.unwrap_or_default();
         }
         for outage in &mut self.outages.all {
