@@ -4,6 +4,9 @@
 //! [`HeldCluster`] is the campaign's side. It starts a subprocess, the hidden command
 //! `internal-runs`, and sends it a `request` for each run. There `serving` runs the plan, and
 //! `cluster` decides whether the next run may have the same cluster.
+//!
+//! A *campaign* is a command that runs many plans, such as `fuzz` or `shrink`. A *round* is a run
+//! that is meant to share a long-lived cluster and its data with other rounds.
 
 mod cluster;
 pub(crate) mod folder;
@@ -34,11 +37,11 @@ use std::{
 #[derive(Debug, Default)]
 pub(crate) struct HeldCluster {
     process: Option<Subprocess>,
-    /// The number of runs so far, which makes their keys different.
+    /// The number of plans that were given their own key prefix, which includes this number.
     runs: u64,
     /// True if each run ends at its first violation.
     fail_fast: bool,
-    /// Present once it serves attempts at a failure.
+    /// Set if the runs try to reproduce a failure, which has its own rules for reusing a cluster.
     repeated: Option<Repeated>,
 }
 
@@ -47,18 +50,18 @@ pub(crate) struct HeldCluster {
 struct Subprocess {
     child: Child,
     requests: ChildStdin,
-    /// Its output until it begins the first run.
+    /// The file that gets the subprocess's output until it begins the first run.
     log: PathBuf,
     _clusters: ClustersFolder,
 }
 
 impl HeldCluster {
-    /// Returns one whose runs end at their first violation.
+    /// Returns a held cluster whose runs end at their first violation.
     pub fn failing_fast() -> Self {
         Self { process: None, runs: 0, fail_fast: true, repeated: None }
     }
 
-    /// Gives a plan keys of its own.
+    /// Gives a plan a unique key prefix, so that it cannot read what earlier runs wrote.
     fn with_own_keys(&mut self, plan: &Plan) -> Plan {
         self.runs += 1;
         let mut plan = plan.clone();
@@ -105,7 +108,7 @@ impl HeldCluster {
     fn prepare(&mut self, run: &PlannedRun<'_>) -> Result<Request, CampaignError> {
         let mut plan = match &mut self.repeated {
             Some(repeated) => repeated.next(run.plan),
-            // A round has its own already, and a replay must put them in the same place.
+            // A round already has its own keys, and a replay must use the same ones.
             None if run.plan.is_round() => run.plan.clone(),
             None => self.with_own_keys(run.plan),
         };

@@ -1,4 +1,6 @@
 //! [`PlannedRun`]: one run that a campaign asks for, and what its subprocess must be told.
+//!
+//! A *campaign* is a command that runs many plans, such as `fuzz`, `shrink` or `nightly`.
 
 use harness::OutputOptions;
 use plan::{Plan, PlanError, Unstored};
@@ -21,11 +23,11 @@ pub(crate) struct PlannedRun<'a> {
     pub time_max: Duration,
 }
 
-/// What a subprocess needs besides `plan.json`. A file may come from anyone, so only the parent
-/// process can grant a permission or have a port opened.
+/// What a subprocess needs besides `plan.json`. Plan files are untrusted, so permissions and ports
+/// to open are passed by the parent process instead.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Handover {
-    /// The rest of the plan.
+    /// The parts of the plan that `plan.json` leaves out.
     pub unstored: Unstored,
     /// The options of the run's output.
     pub options: OutputOptions,

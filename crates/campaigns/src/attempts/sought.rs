@@ -26,8 +26,8 @@ pub(crate) struct Focus {
     cause: Cause,
     /// True if attempts must not use `--fail-fast`, which would stop at another, earlier failure.
     runs_to_end: bool,
-    /// True if the clients' history or a crash during their work showed it, so that attempts can
-    /// skip the comparison of replicas and the audit.
+    /// True if the failure showed while the clients were running, in their history or as a crash.
+    /// Attempts can then skip the final comparison of replicas and the audit.
     is_brief: bool,
     /// True if any anomaly of transactions counts as this failure ([`Leeway::AnyAnomaly`]).
     #[serde(default)]
@@ -54,7 +54,7 @@ impl Sought {
         Self::among(run, &run.findings)
     }
 
-    /// Returns one of a run's bugs, by the identity that the ledger gives it.
+    /// Returns the failure of a run that has this identity (a known bug's name, or a symptom).
     pub fn named(run: &Verdict, identity: &BugId) -> Option<Self> {
         let has_identity = |finding: &&Finding| BugId::of(finding) == *identity;
         let own: Vec<_> = run.findings.iter().filter(has_identity).cloned().collect();
@@ -78,7 +78,7 @@ impl Sought {
         let focus = Focus { cause, is_any_anomaly, ..Focus::default() };
         let mut sought = Self { failure, focus };
 
-        // Of the findings at which `--fail-fast` would stop, does another precede this failure?
+        // Attempts must run to their end if `--fail-fast` would stop at another failure first.
         let stops_run = |finding: &&Finding| {
             finding.severity.is_failure() && (finding.known.is_none() || sought.is_registered())
         };
@@ -102,6 +102,7 @@ impl Sought {
         plan.execution.is_brief = self.focus.is_brief && is_real && plan.traits().runs_workload();
     }
 
+    /// Returns true if the failure is attributed to a bug in the registry of known bugs.
     fn is_registered(&self) -> bool {
         matches!(self.focus.cause, Cause::Registered(_))
     }
@@ -117,12 +118,14 @@ impl Sought {
         }
     }
 
+    /// Returns true if a finding has this failure's symptom, whichever bug it is attributed to.
     fn is_like(&self, finding: &Finding) -> bool {
         let leeway: &[Leeway] = if self.focus.is_any_anomaly { &[Leeway::AnyAnomaly] } else { &[] };
         self.failure.recurs_as(finding, leeway)
     }
 
-    /// Returns true if a finding of any test has the same cause, and not only the same kind.
+    /// Returns true if a finding is this failure, and a crash signature or a known bug identifies
+    /// its cause. That is specific enough to match findings of other tests.
     pub fn has_cause_of(&self, finding: &Finding) -> bool {
         let has_signature = finding.kind == Kind::Crash && finding.detail().is_some();
         self.is(finding) && (has_signature || self.is_registered())
@@ -147,6 +150,7 @@ impl Sought {
     }
 }
 
+/// Returns true if a finding can be detected without the checks that follow the workload.
 fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
     match finding.kind {
         Kind::ReplicaDivergence | Kind::Episode => false,

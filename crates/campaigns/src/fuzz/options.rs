@@ -6,16 +6,16 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::{path::PathBuf, time::Duration};
 
-/// The options of a fuzzing.
+/// The options of one invocation of `fuzz`.
 #[derive(Debug, Clone)]
 pub struct Fuzzing {
-    /// The seed of the plans' seeds.
+    /// The seed from which the seed of each plan is generated.
     pub seed: u64,
-    /// The part of the seeds that this machine has; the limit of runs is that of all parts.
+    /// This machine's share of the seeds, if several machines divide the search.
     pub shard: Shard,
-    /// The most runs.
+    /// The maximum number of runs, over all shards together.
     pub runs_max: u64,
-    /// The longest time.
+    /// The time limit of the search, if it has one.
     pub time_max: Option<Duration>,
     /// True to continue after a failure.
     pub keep_going: bool,
@@ -23,21 +23,21 @@ pub struct Fuzzing {
     pub keep_runs: bool,
     /// True to let what earlier plans reached guide the choice of the next ones.
     pub guided: bool,
-    /// The space that plans are drawn from.
+    /// The ranges of options from which plans are generated.
     pub space: Space,
     /// The folder for run directories.
     pub runs_dir: PathBuf,
 }
 
 impl Fuzzing {
-    /// Returns this machine's part of all seeds, each with the number of its run: those that failed
-    /// before, and fresh ones without end.
+    /// Returns this shard's `(run number, seed)` pairs, within `runs_max`. The seeds in `earlier`,
+    /// which failed in earlier searches, come first, and new random ones follow.
     pub(super) fn seeds(&self, earlier: Vec<u64>) -> impl Iterator<Item = (u64, u64)> + use<> {
         let mut random = ChaCha8Rng::seed_from_u64(self.seed);
         let fresh = std::iter::repeat_with(move || u64::from(random.random::<u32>()));
         let shard = self.shard;
-        // Each list is shared by itself, so that machines with other regressions share the fresh
-        // seeds.
+        // Earlier and new seeds are numbered separately, so that machines with different lists of
+        // earlier failures still agree on which shard has each new seed.
         let known = earlier.clone();
         let fresh = (0..).zip(fresh).filter(move |(_, seed)| !known.contains(seed));
         let seeds = (0..).zip(earlier).chain(fresh);

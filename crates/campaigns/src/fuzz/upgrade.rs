@@ -1,11 +1,11 @@
-//! The fault and the plan that test the program of `--upgrade-to`.
+//! Identifies the test of a rolling upgrade to the binary that `--upgrade-to` names.
 
 use plan::Plan;
 
 /// The only fault that starts the program of `--upgrade-to`.
 pub(crate) const UPGRADE: &str = "rolling-upgrade";
 
-/// Returns true for the plan that is meant to test that program.
+/// Returns true if a plan's only kind of fault is the rolling upgrade.
 pub(crate) fn is_upgrade(plan: &Plan) -> bool {
     plan.config.nemesis.faults == [UPGRADE]
 }

@@ -1,4 +1,8 @@
 //! [`Found`]: one of the distinct bugs of a run, and which later failures count as the same.
+//!
+//! A bug is *excused* if it does not fail the run: it is in the tester's registry of known bugs, or
+//! the user has *declared* it as a known issue. An *episode* is a short generated test case within
+//! a run.
 
 use super::Warning;
 use explain::bug::Lead;
@@ -17,28 +21,33 @@ const EXAMPLE_LINES_MAX: usize = 60;
 /// One bug that a run showed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Found {
+    /// The name of a known bug, or a symptom such as `isolation/lost-update`.
     pub identity: BugId,
+    /// A short name for reports.
     pub title: String,
+    /// What went wrong, in one line.
     pub reason: String,
-    /// The parts of that: why its example is wrong, and where the evidence points.
+    /// Why the example is a violation, if the finding has an explanation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub what: Option<String>,
+    /// The likely cause, if the explanation reaches a conclusion.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
-    /// Its evidence as the run's summary lays it out, unless it is excused.
+    /// The lines of evidence from the run's summary. Empty if the bug is excused.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub example: Vec<String>,
-    /// What is compared with the bug's other runs.
+    /// The facts from the explanation that are compared across the runs that showed this bug.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lead: Option<Lead>,
-    /// True if it is excused.
+    /// True if the bug is excused.
     pub known: bool,
-    /// The identity of the failure that a user's known issue excuses.
+    /// If a declared issue excuses the failure, the identity that it would have had otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub covers: Option<BugId>,
+    /// Tells whether an earlier release stored `identity` in a less specific form.
     #[serde(default, rename = "vague", skip_serializing_if = "IdentityForm::is_current")]
     pub identity_form: IdentityForm,
-    /// `None` if only its title is known.
+    /// `None` if an earlier release stored only the title.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub severity: Option<Severity>,
     /// The command that shows it again.
@@ -55,7 +64,7 @@ impl Found {
         self.covers.is_some()
     }
 
-    /// Returns the identity that it has in its run's verdict, which knows no declarations.
+    /// Returns the identity in the run's verdict, before the user's known issues were applied.
     pub(crate) fn undeclared_identity(&self) -> &BugId {
         self.covers.as_ref().unwrap_or(&self.identity)
     }
@@ -65,7 +74,8 @@ impl Found {
         self.identity == other.identity && self.known == other.known
     }
 
-    /// Returns true if nothing but a reproducer could tell a later failure from it.
+    /// Returns true if a later failure may be this bug: it has the same identity, or both are
+    /// transaction anomalies, which only a reproducer can tell apart.
     pub(crate) fn is_like(&self, later: &Self) -> bool {
         self.has_identity_of(later) || self.identity.matches(&later.identity, &[Leeway::AnyAnomaly])
     }
@@ -83,7 +93,7 @@ impl Found {
             || self.identity_form.is_earlier_name(&self.identity, &later.identity)
     }
 
-    /// Returns true if a later failure of the same bug is only another symptom of it.
+    /// Given a later failure of the same bug, returns true if it showed a different symptom.
     pub(crate) fn is_other_name(&self, later: &Self) -> bool {
         !self.has_identity_of(later) && later.covers.is_none()
     }
@@ -119,10 +129,12 @@ impl Found {
         all
     }
 
+    /// Describes a finding, with its explanation from `judged` if there is one.
     pub(crate) fn of(finding: &Finding, judged: &Verdict) -> Self {
         let explanation = judged.explanation_of(finding);
         let explanation = explanation.as_ref();
-        // The anomalies of transactions are one failure, and their first is no name for the others.
+        // One explanation can cover several transaction anomalies. Unless it has a title, its name
+        // describes only the first, and must not be used for the others.
         let naming = explanation.filter(|explanation| {
             explanation.title().is_some()
                 || explanation.findings.len() == 1 && finding.check != judge::OPERATIONS
@@ -155,7 +167,8 @@ impl Found {
     }
 }
 
-/// The crash of an episode is also a crash of its run, whose explanation knows the source file.
+/// Returns the lead for an episode's finding. A crash in an episode is also reported for the whole
+/// run, and that explanation supplies the component if the episode's lacks it.
 fn lead_of_episode(finding: &Finding, judged: &Verdict) -> Option<Lead> {
     let explained = judged.explained();
     let with = |identity: &str| explained.iter().find(|own| own.findings.contains(identity));
@@ -188,10 +201,11 @@ fn example_lines(
     lines
 }
 
-/// The anomalies of one history usually have one cause, so the worst stands for them all.
-/// Diverged replicas come first, because they explain wrong reads. Episodes,
-/// crashes and registered bugs stand for themselves. If anything else fails the run, such as a dead
-/// cluster, it counts too.
+/// Returns the findings that count as separate bugs, the worst first.
+///
+/// Each episode, crash and known bug counts. Other anomalies in one history usually share a cause,
+/// so only the worst counts; diverged replicas rank high because they explain wrong reads. If no
+/// new bug explains why the run failed, another finding is added, such as a dead cluster.
 fn independent(findings: &[Finding]) -> Vec<&Finding> {
     let mut all: Vec<&Finding> = findings::bugs(findings).collect();
     if standing(findings) == Standing::Failed && !all.iter().any(|finding| finding.is_new_failure())
@@ -219,6 +233,8 @@ fn independent(findings: &[Finding]) -> Vec<&Finding> {
     all
 }
 
+/// Returns the command that reproduces a finding. A whole run on real processes is not
+/// deterministic, so it is repeated ten times.
 fn replay(finding: &Finding, run: &RunDirectory, plan: &Plan) -> String {
     let words = match finding.subject {
         Some(Subject::Episode(number)) => plan.named_again(&run.episode(number)),

@@ -2,7 +2,8 @@
 
 use super::{Builds, Found, Record, RunOutcome};
 
-/// Gives a failed run a bug with this title, if its release stored none.
+/// Adds a placeholder bug with this title to a failed run that lists no unexcused bug, because the
+/// release that wrote the record stored none.
 pub fn add_missing_bug(record: &mut Record, title: &str) {
     if record.outcome == RunOutcome::Invalid && record.findings.iter().all(|found| found.known) {
         record.findings.push(Found {
@@ -25,8 +26,8 @@ pub fn complete_bugs(records: &mut [Record]) {
     }
 }
 
-/// Returns the difference between two sets of builds if only one is empty, because its release
-/// recorded none.
+/// Returns a sentence about the mismatch if exactly one of two sets of builds is empty. An empty
+/// set comes from a release that did not record builds.
 pub fn unrecorded_builds(one: &Builds, other: &Builds) -> Option<String> {
     (one.is_empty() != other.is_empty())
         .then(|| "an earlier release of jepsen-tikv ran one, and not the other".into())

@@ -1,4 +1,7 @@
-//! Removes what a folder of nights no longer needs, and the files of old nights that exceed its limit.
+//! Frees disk space in the folder that has a directory for each nightly run (a *night*).
+//!
+//! It removes unused searches for reproducers, and the files of old nights while the folder exceeds
+//! the user's disk limit, `bytes_max`.
 
 use super::{
     records::{bugs::Bugs, nights::disk_limit, results::Results},
@@ -6,14 +9,15 @@ use super::{
 };
 use std::path::Path;
 
-/// Makes room for a nightly run. Only its end reports what is still over the limit.
+/// Enforces the limit before a nightly run. Its notes are dropped, because `after` reports whatever
+/// is still over the limit.
 pub fn before(nights: &Path, bugs: &Bugs, bytes_max: Option<u64>) {
     if let Some(bytes_max) = bytes_max {
         disk_limit::enforce(nights, None, bugs, bytes_max);
     }
 }
 
-/// Cleans up after a nightly run, and keeps its own files.
+/// Cleans up after a nightly run, without removing that run's own files.
 pub fn after(results: &mut Results, bytes_max: Option<u64>) {
     let Some(nights) = results.folder.parent() else { return };
     let bugs = &results.store.bugs;

@@ -1,6 +1,11 @@
 //! A nightly run from its options to its exit code.
 //!
 //! Each step is in the journal before it runs, so the same command resumes after a reboot.
+//!
+//! A *night* is one nightly run. Its *journal* is an append-only file of its steps. The *matrix* is
+//! the list of tests, and a *cell* is one of them. The *agenda* chooses the next test that fits the
+//! time left. *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns that
+//! to prove a fix.
 
 use super::{
     clean_up, dry_run, load, migrate,
@@ -32,6 +37,7 @@ pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandE
         return dry_run::list(&request, matrix);
     }
 
+    // Undo the faults that a killed tester left behind, then load the state and plan the work.
     heal::before_a_run()?;
     let nights = Nights::open(&options.out)?;
     let mut results = open(&request, matrix, &nights)?;
@@ -39,10 +45,12 @@ pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandE
     let triage = options.triage.then(|| prepare_triage(&request, &mut results));
     outputs::write(&results)?;
 
+    // Run the tests and triage until the time is used up, or a signal arrives.
     let steps = Steps::new(&results, &request.targets, attempts.children(), &options.runs_dir);
     let results = Arc::new(Mutex::new(results));
     Night::new(&steps, &results, agenda, triage).run(&attempts)?;
 
+    // After an interrupt the journal stays open, so that the night can be resumed.
     let mut results = results.lock();
     if !attempts.children().are_interrupted() {
         finish(&mut results, options)?;
@@ -62,6 +70,7 @@ fn open(request: &Request<'_>, matrix: Matrix, nights: &Nights) -> Result<Result
     header.proven = known_bugs::proven(&stored.store.bugs, &request.targets);
     let mut results = start::begin(options, nights, header, stored, || request.builds(&matrix))?;
 
+    // A resumed night keeps its stored seed and settings, which may give a different matrix.
     let header = request.with_commands(&results.journal.header);
     results.matrix = if header.seed == request.seed && header.settings == options.settings {
         matrix
@@ -96,7 +105,8 @@ fn plan_tests(
     Ok(agenda)
 }
 
-/// A baseline that cannot be used is left out, with a warning now and a note in the summary.
+/// Sets up triage with the baseline, a build thought to be good on which reproducers also run. An
+/// unusable baseline is left out, with a warning now and a note in the summary.
 fn prepare_triage(request: &Request<'_>, results: &mut Results) -> Triage {
     let mut triage = Triage::new(&results.folder);
     if let Some(baseline) = &request.options.baseline

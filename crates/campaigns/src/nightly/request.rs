@@ -1,5 +1,8 @@
 //! [`Request`]: the options of a nightly run once they have been accepted, and what follows from them
 //! before any file is created.
+//!
+//! The *matrix* is the list of tests. The *baseline* is a build thought to be good, on which
+//! *triage* (the search for a bug's reproducer) also runs each reproducer.
 
 use super::{
     records::header::NightHeader,
@@ -12,9 +15,10 @@ use super::{
 use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
 use std::collections::BTreeSet;
 
-/// A nightly run as the user has asked for it. A resumed one has the seed of its journal instead.
+/// The validated options of a nightly run.
 pub struct Request<'a> {
     pub options: &'a NightlyOptions,
+    /// The given seed, or a random one. A resumed run uses the seed in its journal instead.
     pub seed: u64,
     pub targets: Targets,
     pub parsed: &'a ParsedSettings,
@@ -38,7 +42,8 @@ impl<'a> Request<'a> {
         Ok((Self { options, seed, targets, parsed }, matrix))
     }
 
-    /// Returns a stored header with the arguments of the user's commands again, which plans need.
+    /// Returns a stored header with the arguments of the user's commands restored. They are never
+    /// stored, because they may be secret, but plans need them.
     pub fn with_commands(&self, stored: &NightHeader) -> NightHeader {
         let mut header = stored.clone();
         header.settings = stored.settings.with_commands_of(&self.options.settings);
@@ -77,6 +82,7 @@ fn reject_unused_baseline(options: &NightlyOptions) -> Result<(), CampaignError>
     unused_flags::reject_in_baseline(baseline)
 }
 
+/// Rounds normally share one long-lived cluster, so warn if the options prevent that.
 fn warn_of_watched_rounds(matrix: &Matrix) {
     let mut rounds = matrix.rounds.iter().flat_map(Series::planned);
     if rounds.any(|round| round.cell.options.is_watched()) {

@@ -1,4 +1,7 @@
 //! Runs the parts of a long run in turn, on one cluster that it starts and terminates.
+//!
+//! A *part* is a time slice of the run with its own keys. Each is checked like a separate run and
+//! deleted if it is valid, which bounds memory and disk use. `parts.jsonl` gets a line for each.
 
 use super::{
     count, delete_keys, plans,
@@ -46,6 +49,7 @@ pub(super) fn run(
     Ok(tally)
 }
 
+/// What all parts of a long run share.
 struct Series<'a> {
     runner: &'a Runner,
     target: &'a Arc<UnderTest>,
@@ -69,7 +73,7 @@ impl Series<'_> {
             }
             let mut plan = plan?;
             plan.execution.fail_fast = true;
-            // The lengths of faults are those of the whole run.
+            // Keep the fault timing that was fitted for the whole run, instead of fitting it again.
             plan.execution.free_interval = false;
             plan.execution.free_pause_max = false;
             if self.run_part(number, &plan, &mut tally)?.is_break() {
@@ -95,6 +99,7 @@ impl Series<'_> {
         let directory = RunDirectory::at(path);
         write_whole(&directory.plan(), &plan.to_json()?)?;
 
+        // Record the part's history and check it, timing the two separately.
         let began = Instant::now();
         let mut caller = PartCaller { runner: self.runner, recorded_at: began };
         let (fitted, cluster) = self.runner.kept_cluster(plan, self.target, &directory)?;
@@ -104,6 +109,7 @@ impl Series<'_> {
         let seconds = (caller.recorded_at - began).as_secs_f64();
         let check_seconds = caller.recorded_at.elapsed().as_secs_f64();
 
+        // Report the part, and add it to the totals.
         let part =
             Part::of(number, plan, &verdict, (seconds, check_seconds), history_bytes(&directory));
         self.append(&part)?;
@@ -126,11 +132,13 @@ impl Series<'_> {
                 return Ok(ControlFlow::Break(()));
             }
         };
+        // Clean up for the next part.
         if !keeps_files {
             std::fs::remove_dir_all(directory.path()).map_err(CampaignError::Io)?;
         }
         self.runner
             .block_on(Urgency::Now, delete_keys(&plan.config, self.target, self.progress))?;
+        // The gate closes if further faults would be unsafe, for example after a failed healing.
         let allows_faults = self.target.gate().why_closed().is_none();
         Ok(if allows_faults { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
     }
@@ -139,6 +147,7 @@ impl Series<'_> {
         self.interrupt.urgency() != Urgency::None
     }
 
+    /// Appends a line to `parts.jsonl`.
     fn append(&self, line: &impl Serialize) -> Result<(), CampaignError> {
         let path = self.directory.path().join("parts.jsonl");
         let text = serde_json::to_string(line)?;
@@ -168,7 +177,8 @@ impl Caller for PartCaller<'_> {
         Ok(())
     }
 
-    /// The cluster still runs, so a second signal must not have to wait for the checks.
+    /// Runs the checks on another thread, so that a second interrupt can terminate the cluster
+    /// without waiting for them.
     fn await_checks(
         &mut self,
         checks: impl FnOnce() -> Result<Verdict, JudgeError> + Send + 'static,

@@ -16,8 +16,10 @@ pub(super) struct Request {
     pub run: PathBuf,
     /// The file for what the run prints.
     pub output: PathBuf,
+    /// The settings of the run that `plan.json` does not store.
     pub handover: Handover,
-    /// Present if the run repeats a failure, and so is no step of a search.
+    /// Which clusters the run may reuse, if it tries to reproduce a failure. `None` for a test of a
+    /// search.
     pub reuse: Option<Reuse>,
 }
 
@@ -27,7 +29,7 @@ impl Request {
         self.run.join("ended")
     }
 
-    /// The file that exists after a repetition if its cluster still runs.
+    /// The file that the subprocess creates if `reuse` is set and the cluster outlives the run.
     pub fn cluster_kept_file(&self) -> PathBuf {
         self.run.join("kept")
     }

@@ -2,6 +2,9 @@
 //!
 //! In: requests on standard input. Out: each run's history, verdict and output in its directory,
 //! and a file with its exit code.
+//!
+//! After each run, the verdict decides whether the cluster is kept for the next one. A *round* is a
+//! run that also shares its data with later runs on the cluster.
 
 use super::{Reuse, cluster::Held, request::Request};
 use crate::{CampaignError, parts::delete_keys};
@@ -56,6 +59,7 @@ fn redirect_output(file: &Path) -> Result<(), CampaignError> {
     rustix::stdio::dup2_stderr(&output).map_err(|errno| CampaignError::System(errno.into()))
 }
 
+/// The state of the subprocess between requests.
 struct Server<'a> {
     runtime: &'a Runtime,
     interrupt: &'a Interrupt,
@@ -71,7 +75,7 @@ struct HeldRun<'a> {
     plan: &'a Plan,
     directory: &'a RunDirectory,
     progress: &'a Progress,
-    /// It is taken and terminated unless the next run may have it.
+    /// The server's cluster. It is terminated and set to `None` unless the next run can use it.
     cluster: &'a mut Option<Held>,
 }
 
@@ -144,7 +148,8 @@ impl Caller for HeldRun<'_> {
         let verdict = checked.as_ref().ok();
         self.keep_or_end_cluster(verdict, troubles);
 
-        // The cluster would idle for seconds while the page reads its logs. `report` can make it later.
+        // Building `report.html` reads the servers' logs, which takes seconds. Skip it if the next
+        // run is waiting for the cluster; the `report` command can build it later.
         let is_valid = verdict.is_some_and(|verdict| verdict.validity == Validity::Valid);
         let next_round_waits = self.plan.is_round() && is_valid && self.cluster.is_some();
         let next_attempt_waits = self.request.reuse == Some(Reuse::WhileHealthy);
@@ -158,12 +163,15 @@ impl Caller for HeldRun<'_> {
 }
 
 impl HeldRun<'_> {
+    /// Keeps the cluster for the next run if the verdict allows it and the run had no `troubles`.
+    /// Otherwise terminates it.
     fn keep_or_end_cluster(&mut self, verdict: Option<&Verdict>, troubles: &[String]) {
         let Some(cluster) = self.cluster.take() else { return };
         let validity = verdict.map(|verdict| verdict.validity);
         let survives = troubles.is_empty()
             && verdict
                 .is_some_and(|verdict| cluster.survives(self.plan, verdict, self.request.reuse));
+        // A failure may depend on earlier rounds, so a replay needs their plans too.
         if !survives || validity == Some(Validity::Invalid) {
             cluster.give_earlier_rounds(self.directory);
         }
@@ -179,6 +187,8 @@ impl HeldRun<'_> {
         *self.cluster = Some(cluster);
     }
 
+    /// Returns the run's result. If recording failed, the cluster's state is unknown, so it is
+    /// terminated.
     fn finish(
         self,
         result: Result<Outcome, HarnessError<CampaignError>>,

@@ -1,4 +1,7 @@
 //! Decides whether this release can resume a nightly run that an earlier one has begun.
+//!
+//! Early releases always ran a *matrix*, which has a test (a *cell*) for each combination of the
+//! settings. Later ones can run a *sweep*, a built-in set of tests, instead.
 
 use crate::{
     ledger::{Builds, Program},
@@ -9,8 +12,8 @@ use crate::{
 };
 use std::path::Path;
 
-/// Returns the user's settings as they are compared with the stored ones. A release that had no
-/// sweep began a matrix, and the nightly run goes on with that.
+/// Returns the user's settings in the form that is compared with the stored ones: without secrets,
+/// and without `sweep` if the stored ones predate it, so that their matrix can be resumed.
 pub fn comparable_settings(given: &NightSettings, stored: &NightSettings) -> NightSettings {
     let mut settings = given.hidden();
     if stored.sweep.is_none() {
@@ -30,7 +33,8 @@ pub fn may_resume_matrix(nights: &Path) -> bool {
     })
 }
 
-/// Returns why a journal cannot be resumed on tonight's builds, if its release is the reason.
+/// Returns why a journal cannot be resumed, if it does not record its builds and programs other
+/// than the tester are involved. Those may have changed since.
 pub fn obstacle(journal: &NightJournal, tonight: &Builds) -> Option<&'static str> {
     let has_own_programs = tonight.listed().iter().any(|build| build.program != Program::Tester)
         || journal.header.settings.targets.iter().any(|target| !target.starts_with("embedded"));

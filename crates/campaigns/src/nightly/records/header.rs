@@ -1,4 +1,7 @@
 //! [`NightHeader`]: the first line of a nightly run's [journal](super::journal).
+//!
+//! A *night* is one nightly run. A later invocation compares its options with the header to decide
+//! whether it can resume the night.
 
 use super::clock;
 use crate::{
@@ -26,22 +29,23 @@ pub struct NightHeader {
     pub began: String,
     /// The night's settings, without the arguments of commands.
     pub settings: NightSettings,
-    /// The files that they name, as they were at the beginning.
+    /// The files that the settings name, as they were when the night began.
     #[serde(default, skip_serializing_if = "NamedFiles::is_empty")]
     pub files: NamedFiles,
-    /// The user's server settings of each target, unless none has any.
+    /// The user's server settings, indexed by target. Empty if no target has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub server_settings: Vec<Vec<ServerSetting>>,
-    /// The part of the night that this machine has.
+    /// This machine's share of the tests, if several machines divide the night.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
     /// The known bugs that were declared fixed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fixed: Vec<String>,
-    /// The known bugs that their records prove fixed.
+    /// The known bugs that earlier nights proved fixed. Like those in `fixed`, they fail a run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub proven: Vec<String>,
-    /// The bytes above which old nights lose their runs and archives, here and in a merge.
+    /// The size in bytes above which old nights' runs and archives are deleted. A merge of shards
+    /// applies it too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk_limit: Option<u64>,
     /// True if `nightly merge` made it of shards.
@@ -50,7 +54,7 @@ pub struct NightHeader {
 }
 
 impl NightHeader {
-    /// The header of a whole night that begins now.
+    /// Returns the header of an unsharded night that begins now. Secrets in `settings` are hidden.
     #[expect(clippy::needless_pass_by_value, reason = "the header owns their hidden form")]
     pub(crate) fn now(seed: u64, settings: NightSettings) -> Self {
         Self {
@@ -90,7 +94,7 @@ impl NightHeader {
         self.server_settings.get(number).cloned().unwrap_or_default()
     }
 
-    /// Returns what fails a run.
+    /// Returns the rule for failing a run: known bugs are tolerated unless they should be fixed.
     pub(crate) fn policy(&self) -> Policy {
         Policy { tolerated: Tolerated::KnownBugs, fixed: [&self.fixed[..], &self.proven].concat() }
     }

@@ -1,5 +1,9 @@
 //! Converts the rows, settings and records of earlier releases as they are read. Only the `migrate`
 //! modules parse labels.
+//!
+//! A *row* is the stored result of one step, such as a test or the self-test. Earlier releases
+//! encoded a step's purpose and target only in its *label*, a dotted name such as
+//! `standard-test.embedded`.
 
 use super::bugs::Bug;
 use crate::{
@@ -11,17 +15,18 @@ use crate::{
 /// The start of the label of a saved plan's run.
 pub const AGAIN: &str = "again.";
 
-/// Only the exit code told that no response was wrong.
+/// The exit code of a stuck run. In old rows, nothing else distinguishes that from wrong data.
 const STUCK: i32 = 3;
 
-/// Replaces the settings that a release stored by their hidden form, and returns what they had.
+/// Hides the secrets in settings that an earlier release stored in clear. Returns them, so that the
+/// caller can hide them in the rest of the file too.
 pub fn take_secrets(settings: &mut NightSettings) -> OldSecrets {
     let secrets = OldSecrets::of_settings(&serde_json::json!(settings));
     *settings = settings.hidden();
     secrets
 }
 
-/// Gives a row what its release did not store.
+/// Derives the fields that an earlier release did not store in a row.
 pub fn complete_row(row: &mut Record, settings: &NightSettings) {
     row.is_stuck |= row.outcome == RunOutcome::Invalid && row.exit_code == Some(STUCK);
     if row.kind.is_run() {
@@ -37,14 +42,14 @@ pub fn complete_row(row: &mut Record, settings: &NightSettings) {
         row.outcome == RunOutcome::Crash && row.measured.is_none() && row.exit_code.is_some();
 }
 
-/// Returns true for the rows of a merge, whose header did not say so.
+/// Returns true if these rows come from `nightly merge`. Old headers did not record that.
 pub fn is_merge(rows: &[Record]) -> bool {
     let is_of_shard =
         |row: &Record| row.kind == StepReason::SelfTest && row.label.starts_with("shard-");
     rows.iter().any(|row| row.kind == StepReason::Shard || is_of_shard(row))
 }
 
-/// Returns the step of a row that has only its label.
+/// Reconstructs a row's step from its label, `text`.
 pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
     let parts: Vec<&str> = text.split('.').collect();
     let part = |at: usize| parts.get(at).copied().unwrap_or_default();
@@ -59,6 +64,7 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
             let name = text.strip_prefix(crate::known::LABEL).unwrap_or(text).into();
             Role::KnownIssue { name }.into()
         }
+        // A test of the sweep (the built-in set of tests) is labelled `NAME.TARGET`.
         StepReason::Matrix if parts.len() == 2 => {
             let round = part(0).strip_prefix("round-").and_then(|digits| digits.parse().ok());
             let role = match (part(0), round) {
@@ -70,6 +76,7 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
             Step::new(role, part(1))
         }
         StepReason::Matrix => {
+            // Other labels have one value for each list in the settings. The third is the target.
             let own =
                 settings.targets.iter().position(|target| label(&[("target", target)]) == part(2));
             let values = parts.iter().copied().map(Into::into).collect();
@@ -82,8 +89,8 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
     }
 }
 
-/// Gives a record what its release did not store. Its plans may have had any server settings, for
-/// which an empty list stands.
+/// Completes a bug's record from a release that stored no server settings. The settings of its
+/// plans are unknown, which is written as one empty list.
 pub fn complete_bug(bug: &mut Bug) {
     if bug.settings.is_empty() && bug.shown.nights > 0 {
         bug.settings.push(Vec::new());

@@ -1,8 +1,9 @@
-//! What nightly runs store, and what follows from it.
+//! The data that nightly runs store, and the results that are computed from it.
 //!
-//! A nightly run appends its `rows` to a `journal`. The records of `bugs` count those, and `summarize`
-//! makes a `summary` of all its `results`. The folder of `nights` has these files, and the
-//! `failing_plans`, for the next nightly run. Nothing here starts a run or renders a view.
+//! A nightly run appends a row (`rows`) for each step to its `journal`. Those rows update the
+//! record of each bug (`bugs`), and `summarize` turns the run's `results` into a `summary`. The
+//! next nightly run reads these files through `nights`, and reruns the `failing_plans`. Nothing
+//! here starts a run or renders a report.
 
 pub mod bugs;
 pub mod clock;

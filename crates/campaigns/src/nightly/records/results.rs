@@ -2,6 +2,7 @@
 
 use super::{
     folders::name_of,
+    /// The append-only log, with the result (a *row*) of each step.
     journal::NightJournal,
     nights::{bug_store::BugStore, past::PastNight, stored::Stored},
 };
@@ -11,18 +12,21 @@ use std::path::{Path, PathBuf};
 /// All that a summary is made from.
 #[derive(Debug)]
 pub struct Results {
+    /// This nightly run's own directory.
     pub folder: PathBuf,
     pub journal: NightJournal,
+    /// The planned tests.
     pub matrix: Matrix,
-    /// The steps that did not run, apart from the matrix's impossible ones.
+    /// The steps that did not run. Tests that can never run are listed in `matrix` instead.
     pub skipped: Vec<Skipped>,
     /// The earlier nightly runs, oldest first.
     pub past: Vec<PastNight>,
-    /// The records, which have counted every step that has ended.
+    /// The record of each bug, updated with every step that has ended.
     pub store: BugStore,
-    /// Sentences for the summary that no row has.
+    /// Remarks for the summary that belong to no single step.
     pub notes: Vec<String>,
-    /// The sentence about too many jobs for this machine, for a result that is unknown.
+    /// A warning that this machine is too small for the number of parallel jobs. The summary
+    /// includes it only if the outcome is unknown.
     pub crowding: Option<String>,
     pub codes: ExitCodes,
 }
@@ -50,7 +54,8 @@ impl Results {
         self.folder.parent().unwrap_or(&self.folder)
     }
 
-    /// Brings the records up to date with the journal. A merge has counted its shards instead.
+    /// Updates the bugs' records from the journal, and saves them. A merge only saves them, because
+    /// it has already applied the journals of its shards.
     pub fn count_bugs(&mut self) -> Result<(), CampaignError> {
         if !self.journal.header.merged {
             self.store.count(self.journal.observations(&self.journal.rows, &name_of(&self.folder)));

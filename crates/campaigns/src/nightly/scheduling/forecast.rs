@@ -1,4 +1,8 @@
 //! [`Forecast`]: the steps that a nightly run would take if all of them passed.
+//!
+//! It runs the agenda against a simulated clock, as in `--dry-run`. The *agenda* chooses the next
+//! test that fits the time left. A *job* is one parallel worker. A *row* is the stored result of
+//! one step, such as a test or the self-test.
 
 use crate::{
     CampaignError,
@@ -15,13 +19,14 @@ use plan::{Plan, config::value_name};
 use std::collections::BTreeMap;
 use text::words::counted;
 
+/// The most entries in the printed list of a test's faults.
 const FAULTS_SHOWN: usize = 4;
 
 /// The expected course of a nightly run.
 pub struct Forecast {
     /// A row for each step, with its estimated time, in the order of their ends.
     pub rows: Vec<Record>,
-    /// The tests that were left, in the order of their starts.
+    /// The tests that have yet to run, in the order in which they would start.
     pub turns: Vec<Turn>,
     pub skipped: Vec<Skipped>,
     jobs: usize,
@@ -34,7 +39,7 @@ pub struct Turn {
 }
 
 impl Forecast {
-    /// Follows the agenda to its end, after these rows.
+    /// Simulates the rest of the agenda. `rows` has the steps that have already run.
     pub fn of(
         agenda: &mut Agenda,
         header: &NightHeader,
@@ -46,7 +51,8 @@ impl Forecast {
             rows.push(row);
         }
         let mut turns: Vec<Turn> = Vec::new();
-        // The last turn of each job, by the time at which the job is free.
+        // A queue of events: the key is (time when the job is free, job), and the value is the
+        // index in `turns` of the test that it finishes then.
         let mut jobs: BTreeMap<(u64, usize), Option<usize>> =
             (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
         while let Some(((now_ms, job), last)) = jobs.pop_first() {
@@ -70,6 +76,7 @@ impl Forecast {
             let job = if self.jobs > 1 { format!("{job:>3}  ") } else { String::new() };
             text::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
         };
+        // The table: the self-test, and then each test.
         print("about", "job", "run", "");
         for row in self.rows.iter().filter(|it| it.step.role == Role::SelfTest) {
             match row.reason() {
@@ -88,11 +95,13 @@ impl Forecast {
                 &contents,
             );
         }
+        // The total for rounds, the runs that share a long-lived cluster.
         match markdown::rounds(&self.rows, "would take") {
             Some(sentence) => text::result(sentence),
             None if matrix.rounds.is_empty() => {}
             None => text::result("no round would fit in the time limit"),
         }
+        // The number of skipped tests for each reason.
         let mut reasons = BTreeMap::<Skip, usize>::new();
         for it in self.skipped.iter().cloned().chain(matrix.skipped()) {
             *reasons.entry(it.reason).or_default() += 1;
@@ -112,7 +121,8 @@ impl Forecast {
         }
     }
 
-    /// Names the standard tests and the user's values that would not run.
+    /// Warns of each target's standard test, and each value in the settings, that would get no run.
+    /// A nightly run cannot pass without them.
     pub fn warn_of_untested(&self, settings: &NightSettings) {
         let standard = self.skipped.iter().filter(|it| it.step.role == Role::StandardTest);
         let standard = standard.map(|it| format!("the standard test on {}", it.step.target));
@@ -132,7 +142,7 @@ fn passed(row: Record, took_ms: u64) -> Record {
     Record { outcome: RunOutcome::Valid, seconds: took_ms as f64 / 1e3, ..row }
 }
 
-/// A probe's workload and faults.
+/// Describes the workload and faults of a probe, a short test of one mechanism.
 fn contents(plan: &Plan) -> String {
     if plan.traits().own_workload == plan::kind::ADMIN.own_workload {
         return "admin: restarts, elections".into();

@@ -1,8 +1,12 @@
 //! Decides what a nightly run does next, and for how long.
 //!
-//! There are two sources of work. The `agenda` has the tests, and the `triage_queue` has the bugs.
-//! `night` takes from both until the time is over, and `forecast` follows the agenda without running
-//! anything. The shares of the time limit are in these files and in [`crate::agenda`].
+//! There are two sources of work: `agenda` lists the tests, and `triage_queue` lists the bugs that
+//! need triage. *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns
+//! that to prove a fix.
+//!
+//! `night` takes work from both until the time limit, and `forecast` predicts the order of the
+//! tests without running them. These modules and [`crate::agenda`] define each activity's share of
+//! the time.
 
 pub mod agenda;
 #[cfg(test)]

@@ -3,6 +3,10 @@
 //! The self-test comes first, because a tester that detects no defect must call no run valid. The
 //! tests leave time for the triage of their failures, and get back what that does not use. A failure
 //! does not end the loop. Each step is recorded as it ends, so an interrupted run can be resumed.
+//!
+//! A *row* is the stored result of one step, such as a test or the self-test. The *agenda* chooses
+//! the next test that fits the time left. A *job* is one parallel worker. *Triage* searches for a
+//! bug's reproducer (a small plan that shows it), or reruns that to prove a fix.
 
 use super::{repeats, triage_queue::TriageQueue};
 use crate::{
@@ -29,13 +33,14 @@ use text::progress::Progress;
 /// A nightly run in progress.
 pub struct Night<'a> {
     steps: &'a Steps<'a>,
-    /// A job records a failure there while others go on.
+    /// Shared, so that a job can record a failure while the others keep running.
     results: &'a Arc<Mutex<Results>>,
     agenda: Agenda,
     /// `None` if the settings switch it off.
     triage: Option<(TriageQueue, Triage)>,
-    /// The time that had passed before an interruption, and when this process took over.
+    /// The time that the nightly run had used before it was resumed. Zero for a new one.
     before: Duration,
+    /// When this process started or resumed the nightly run.
     resumed: Instant,
     is_self_testing: bool,
     progress: Progress,
@@ -45,8 +50,9 @@ pub struct Night<'a> {
 pub struct Begun {
     due: Due,
     at: Instant,
+    /// The provisional row that is recorded when the step begins.
     first_row: Record,
-    /// Its row, once its run has been checked again.
+    /// The final row, set once the run has ended and its history has been checked a second time.
     row: Option<Record>,
 }
 
@@ -89,6 +95,8 @@ impl<'a> Night<'a> {
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
         let executor = Executor { jobs: self.agenda.jobs(), ..alone };
+        // Triage may leave some of its reserved time unused, so the tests get another turn after
+        // it.
         loop {
             executor.run_inspecting(self, ledger, inspect)?;
             if !self.triage_all()? {
@@ -97,7 +105,8 @@ impl<'a> Night<'a> {
         }
     }
 
-    /// Begins a new nightly run with the self-test of an earlier one, if that stands for this binary.
+    /// Skips the self-test of a new nightly run if this binary passed it in an earlier one, and
+    /// records that result instead.
     fn reuse_self_test(&mut self) -> Result<(), CampaignError> {
         let results = self.results.lock();
         let reused = match &self.steps.self_tested {
@@ -113,7 +122,7 @@ impl<'a> Night<'a> {
         Ok(())
     }
 
-    /// Triages the bugs that are due. Returns false if there was none, or an interrupt.
+    /// Triages the bugs that are due. Returns false if none was due, or if it was interrupted.
     fn triage_all(&self) -> Result<bool, CampaignError> {
         let Some((queue, triage)) = &self.triage else { return Ok(false) };
         let targets = self.steps.targets;
@@ -138,6 +147,8 @@ impl<'a> Night<'a> {
         Ok(false)
     }
 
+    /// Returns the next step for a job: the self-test, or a test that leaves enough time for
+    /// triage.
     fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
         if self.is_self_testing {
             let next_try = SelfTest::next(&self.steps.header, &self.results.lock().journal.rows);
@@ -150,6 +161,7 @@ impl<'a> Night<'a> {
         let mut results = self.results.lock();
         results.skipped.extend(self.agenda.take_skipped());
         let Some(mut test) = test else { return Ok(None) };
+        // Leave out the triggers of bugs that keep repeating, so that other bugs can show.
         for sentence in repeats::avoid(&mut test, &results) {
             if !results.notes.contains(&sentence) {
                 results.notes.push(sentence);
@@ -201,13 +213,15 @@ impl Campaign for Night<'_> {
             }
         }
         self.show_step(&self.steps.header.settings.short_label(&first_row));
-        // The files of an earlier try go first, so that they are never taken for this one's.
+        // `task` deletes the files of an earlier try. It must precede the journal entry, so that
+        // those files are never mistaken for this try's.
         let Task { label: due, work, folder, time_max } = self.steps.task(due, &first_row.label)?;
         recorder::begun(&mut self.results.lock(), &first_row)?;
         Ok(Some(Task { label: Begun { due, at, first_row, row: None }, work, folder, time_max }))
     }
 
-    /// A long-lived cluster would idle otherwise.
+    /// The next run may start while a round is checked again. Rounds share a long-lived cluster,
+    /// which would otherwise be idle.
     fn overlaps_next(begun: &Begun) -> bool {
         begun.first_row.step.is_round()
     }
@@ -251,7 +265,7 @@ impl Begun {
             recorder::found(&mut results.lock(), &row)
         };
         let row = steps.row((&self.due, &self.first_row), result, record.clone(), &on_failure)?;
-        // Checking again counts for as long as it occupies the job.
+        // The second check counts towards the step's time only if it delays the job's next run.
         let took = if Night::overlaps_next(self) { ran } else { self.at.elapsed() };
         self.row = row.map(|row| Record { seconds: took.as_secs_f64(), ..row });
         Ok(())

@@ -1,4 +1,8 @@
 //! Prepares the matrix and the agenda for this machine, and tells the user what they have.
+//!
+//! The *matrix* is the list of tests, and a *cell* is one of them. The *agenda* chooses the next
+//! test that fits the time left. A *shard* is one machine's share of the tests, and a *job* is one
+//! parallel worker.
 
 use crate::{
     agenda::Agenda,
@@ -11,7 +15,8 @@ use crate::{
 };
 use text::words::counted;
 
-/// Keeps this shard's cells, puts those first that earlier runs neglected, and prints their kind.
+/// Keeps only this shard's tests, moves those that earlier nightly runs neglected to the front, and
+/// prints the time limit and what will run.
 pub fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
     matrix.keep(header.shard);
     matrix.least_tried_first(header.seed, &earlier.tried);

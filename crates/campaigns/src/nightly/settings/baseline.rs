@@ -1,4 +1,5 @@
-//! Checks the baseline of a nightly run: a build that is thought good, on which each reproducer also runs.
+//! Validates the *baseline* of a nightly run: a build that is thought to be good. Each bug's
+//! reproducer also runs on it, to tell whether the bug is a regression.
 
 use crate::{
     Rejection,

@@ -3,6 +3,11 @@
 //!
 //! In: the settings, their parsed values, and the night's seed. Out: a [`Matrix`], whose cells each
 //! have a plan and the command that a user could type for it. The same input gives the same seeds.
+//!
+//! An *axis* is one of those five lists in the settings, a *cell* is one test, and its *label* is
+//! its name. If the settings ask for a *sweep*, the built-in set of tests, `swept` supplies the
+//! tests instead. A *known issue* is a bug that the user has declared in the settings, so that it
+//! does not fail the run.
 
 use super::{
     NightSettings, ParsedCommand, ParsedSettings,
@@ -81,7 +86,8 @@ impl NightSettings {
     }
 }
 
-/// Returns the runs of the user's settings, and rejects any part of those that would not be tested.
+/// Validates the user's settings and returns their tests. A setting that no test would use is an
+/// error.
 pub fn combine(
     settings: &NightSettings,
     seed: u64,
@@ -97,7 +103,8 @@ pub fn combine(
     Ok(matrix)
 }
 
-/// Returns the runs of settings that have been accepted, perhaps by an earlier release.
+/// Returns the tests of settings that were already accepted, perhaps by an earlier release, and so
+/// skips the extra validation of `combine`.
 pub fn planned(
     settings: &NightSettings,
     seed: u64,
@@ -157,6 +164,7 @@ pub fn known_tests(
     Ok(tests)
 }
 
+/// Builds the cell of one combination, with `--fail-fast` if the settings imply it.
 fn cell_of_matrix(
     command: &Result<ParsedCommand, Rejection>,
     settings: &NightSettings,
@@ -171,7 +179,8 @@ fn cell_of_matrix(
         cell.arguments.insert(after_own_flags, "--fail-fast".to_owned());
     }
     unused_flags::remove_untested(&mut cell);
-    // A cell on another's cluster runs as its command, which `test` would reject.
+    // On a cluster that the tester does not start, a cell runs as a `test` command, which would
+    // reject a value that it cannot test.
     if !cell.plan.config.target.is_ours()
         && let Some(value) = cell.plan.untested().iter().find(|option| !option.is_whole_flag())
     {
@@ -203,6 +212,7 @@ fn cell(command: &ParsedCommand, night_seed: u64, label: &str) -> Result<Cell, R
     })
 }
 
+/// Adds a cell's faults to the total in `faults`, and fails if that exceeds `FAULTS_MAX`.
 fn count_faults(faults: &mut usize, cell: &Cell) -> Result<(), CampaignError> {
     *faults += cell.plan.faults.len();
     if *faults > FAULTS_MAX {
@@ -230,8 +240,8 @@ fn reject_equal_labels(settings: &NightSettings) -> Result<(), CampaignError> {
     Ok(())
 }
 
-/// Rejects a value that is in no possible combination. `rejected` has the place of each impossible
-/// one.
+/// Rejects a value that is in no possible combination. `rejected` has the position on each axis of
+/// every impossible combination. `culprit` is the axis that makes the first one impossible.
 fn reject_unused_values(
     settings: &NightSettings,
     cells: &[Cell],

@@ -9,7 +9,7 @@ use plan::{
 };
 use std::collections::BTreeMap;
 
-/// One of the functions below.
+/// A stand-in parser, such as `on_embedded` or `on_binaries`.
 pub type Parse = fn(&NightSettings) -> ParsedSettings;
 
 pub fn on_embedded(settings: &NightSettings) -> ParsedSettings {
@@ -25,6 +25,7 @@ pub fn binaries() -> Config {
     Config { target: fixtures::real(BinariesConfig::default()).target, ..Config::default() }
 }
 
+/// Returns parsed settings in which every test and target has `config`.
 pub fn all_as(settings: &NightSettings, config: &Config) -> ParsedSettings {
     let request = Request { is_literal: true, ..Request::default() };
     let test = RequestedTest { request, config: config.clone(), options: OutputOptions::default() };

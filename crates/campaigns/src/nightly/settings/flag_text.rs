@@ -17,7 +17,8 @@ pub fn flag_names(value: &str) -> Vec<String> {
     names.filter(|name| name.starts_with("--")).map(str::to_owned).collect()
 }
 
-/// Joins the values to a label, without the arguments of commands.
+/// Joins the values of `(flag, value)` pairs with dots, to name a test. The arguments of users'
+/// commands are left out, because they may be secret.
 pub fn label(values: &[(&str, &str)]) -> String {
     values.iter().map(|(_, value)| label_part(&hidden_line(value))).collect::<Vec<_>>().join(".")
 }

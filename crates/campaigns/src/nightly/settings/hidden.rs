@@ -1,7 +1,7 @@
 //! Keeps credentials and the arguments of commands out of what a nightly run stores and prints.
 //!
-//! A journal's header has the settings without them, and every summary and page is made from that.
-//! Only plans are made from the user's own settings.
+//! The journal's header stores redacted settings, and every summary and page is built from that
+//! header. The unredacted settings are used only to build plans.
 
 use super::NightSettings;
 use plan::config::{UserCommand, hidden_line};
@@ -23,7 +23,8 @@ impl NightSettings {
         self.client_command.as_ref().map(UserCommand::from)
     }
 
-    /// Returns the stored form of the user's settings with their commands again.
+    /// Undoes `hidden` by taking the user's current settings, `given`. Only `sweep` keeps its
+    /// stored value, so that a resumed run continues with the same kind of tests.
     pub(crate) fn with_commands_of(&self, given: &Self) -> Self {
         Self { sweep: self.sweep, ..given.clone() }
     }

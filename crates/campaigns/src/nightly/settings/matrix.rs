@@ -1,9 +1,17 @@
-//! [`Matrix`]: the tests of a nightly run in their order, and the impossible ones with their reasons.
+//! [`Matrix`]: the tests of a nightly run in their order, and the impossible ones with their
+//! reasons.
 //!
-//! In: cells or probes, the night's seed, what earlier nights tried, and what tonight's runs gained.
-//! Cells that were tried least come first. Among these a bandit chooses: values that were not tried
-//! tonight, so that a short night still sees every value of every axis, and then those whose runs
-//! still fail or reach something new. The same input gives the same order.
+//! A *cell* is one test, a *label* is its name, and a *night* is one nightly run. The cells come
+//! from one of two sources.
+//!
+//! The first is every combination of the *axes*, the lists of workloads, nemeses and so on in the
+//! settings. Cells that earlier nights tried least come first. Among those, a multi-armed bandit
+//! prefers values not yet tried tonight, so that a short night covers every value, and then values
+//! with a high *gain*: their runs fail or reach something new. The same input gives the same order.
+//!
+//! The second is the sweep. A *sweep* is the default set of tests: *probes* (short runs that each
+//! aim at one mechanism) and *rounds* (runs that share a long-lived cluster). Its tests are ordered
+//! by how long ago they last ran.
 
 use super::swept;
 use crate::{
@@ -24,15 +32,15 @@ pub use crate::agenda::cell::{Cell, Choice, Tried};
 pub struct Matrix {
     /// The possible runs, in order.
     pub cells: Vec<Cell>,
-    /// The impossible combinations: the label, and the sentence that refuses it.
+    /// The label of each test that cannot run, and the reason.
     pub impossible: Vec<(String, String)>,
     /// The rounds that follow the cells, for each target that has any.
     pub(crate) rounds: Vec<Series>,
-    /// The step of each cell, and of each impossible one, by label.
+    /// The purpose and target of each test, including the impossible ones, by label.
     steps: BTreeMap<String, Step>,
-    /// The cells that earlier nights tried.
+    /// How often earlier nights ran each cell.
     tried: Tried,
-    /// True for a sweep, whose order is not drawn.
+    /// True for a sweep, whose order is not random.
     is_fixed: bool,
     /// Each probe's place in its sweep, by label. Impossible probes have places too, so that
     /// machines with different privileges agree on the shards.
@@ -132,8 +140,8 @@ impl Matrix {
         all.filter(|it| it.step.role != Role::Random).collect()
     }
 
-    /// Keeps the cells of a shard. The order that the seed draws decides, not earlier nights, which
-    /// other machines may not know.
+    /// Keeps only the cells of a shard, one machine's share of the tests. Call it before reordering
+    /// by earlier nights: other machines may not know those, and all must agree on the division.
     pub fn keep(&mut self, shard: Shard) {
         let mut place = self.shard_places().into_iter();
         self.cells.retain(|_| place.next().is_some_and(|place| shard.has_place(place)));
@@ -157,6 +165,7 @@ impl Matrix {
             return;
         }
         let has_rounds = !self.rounds.is_empty();
+        // `None` sorts first, so required tests and probes that have never run lead.
         self.cells.sort_by_cached_key(|Cell { label, plan, .. }| {
             match self.steps.get(label).map(|it| &it.role) {
                 Some(Role::StandardTest) => (None, None),
@@ -176,7 +185,8 @@ impl Matrix {
         self.rounds.sort_by_cached_key(|it| it.waiting.back().and_then(of_group));
     }
 
-    /// Begins to choose from the cells, given what some of them gained already, by label.
+    /// Returns the bandit that picks the next cell. `gains` has the label and the gain, from 0 to
+    /// 1, of each cell that has already run tonight.
     pub fn choice<'a>(&self, gains: impl Iterator<Item = (&'a str, f64)>) -> Choice {
         Choice::after(self.cells.clone(), &self.tried, gains)
     }

@@ -5,13 +5,13 @@ use crate::ExitCodes;
 use histories::Shard;
 use std::path::PathBuf;
 
-/// The options of a night.
+/// The options of one nightly run (a *night*).
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct NightlyOptions {
     /// The settings of the runs.
     pub settings: NightSettings,
-    /// The seed of all random choices; `None` = drawn.
+    /// The seed of all random choices, or `None` for a random seed.
     pub seed: Option<u64>,
     /// The folder of all nights.
     pub out: PathBuf,
@@ -19,9 +19,9 @@ pub struct NightlyOptions {
     pub(crate) runs_dir: PathBuf,
     /// True to begin a new night even if the last one was interrupted.
     pub fresh: bool,
-    /// The part of the night that this machine has.
+    /// This machine's share of the tests, if several machines divide the night.
     pub shard: Shard,
-    /// True to report failures in GitHub's form, too.
+    /// True to also print failures as GitHub Actions annotations.
     pub github_annotations: bool,
     /// The program's exit codes.
     pub(crate) exit_codes: ExitCodes,
@@ -31,11 +31,13 @@ pub struct NightlyOptions {
     pub dry_run: bool,
     /// The number of clusters that run at once.
     pub jobs: usize,
-    /// False to leave new failures without a reproducer.
+    /// True to search for a reproducer of each new failure, and to rerun reproducers to prove
+    /// fixes.
     pub triage: bool,
-    /// The target on which each reproducer also runs.
+    /// A target thought to be good. Each reproducer also runs on it, to detect regressions.
     pub baseline: Option<String>,
-    /// The bytes above which old nights lose their runs and archives.
+    /// The size of `out` in bytes above which old nights' runs and archives are deleted. `None`
+    /// means no limit.
     pub disk_limit: Option<u64>,
 }
 

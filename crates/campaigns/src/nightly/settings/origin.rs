@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 /// A target of some nightly run, among the others of its settings.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
+    /// All targets in that run's settings, each as written there: a kind, followed by flags.
     pub targets: Vec<String>,
+    /// The index of this target in `targets`.
     pub number: usize,
 }
 
@@ -22,12 +24,16 @@ impl Origin {
         self.targets.get(self.number).map_or("", String::as_str)
     }
 
+    /// Returns the target's first word, such as `embedded` or `binaries`.
     pub fn kind(&self) -> &str {
         kind_of(self.text())
     }
 
-    /// Returns its place among later targets. Its paths may change from night to night. So a target
-    /// that the earlier settings did not have can succeed it, but none of their other targets can.
+    /// Returns the index of this target in a later run's list of targets.
+    ///
+    /// Equal text matches first. Paths may change between runs, so otherwise a target of the same
+    /// kind that the earlier settings did not have matches, if it is the only one or has the same
+    /// index.
     pub(crate) fn successor(&self, later: &[String]) -> Option<usize> {
         let is_new = |text: &String| kind_of(text) == self.kind() && !self.targets.contains(text);
         let new: Vec<usize> = (0..later.len()).filter(|place| is_new(&later[*place])).collect();

@@ -1,7 +1,10 @@
-//! [`ParsedSettings`]: the values of those texts of the settings that are flags of `test`.
+//! [`ParsedSettings`]: the parsed form of the settings that are written as flags of `test`.
 //!
-//! The program parses them once, before the nightly run begins. The texts themselves only name
-//! tests, and are stored in journals.
+//! This crate parses no flags, so the binary does it once, before the nightly run begins. After
+//! that, the original strings only name tests and are stored in journals.
+//!
+//! An *axis* is one list in the settings, such as the workloads, and a *cell* is the test for one
+//! value of each axis. A *sweep* runs built-in tests, such as its short *probes*, instead of cells.
 
 use crate::{Rejection, RequestedTest};
 use harness::OutputOptions;
@@ -17,11 +20,11 @@ pub struct ParsedSettings {
     pub culprit: Option<usize>,
     /// Each target of the settings.
     pub targets: Vec<ParsedTarget>,
-    /// The test of each of the settings' `issue_runs`.
+    /// The test that reproduces each known issue, in the order of the settings' `issue_runs`.
     pub issues: Vec<Result<ParsedCommand, Rejection>>,
     /// Why the client program of a sweep cannot be run, if it cannot.
     pub client_program: Option<Rejection>,
-    /// The configuration that has the programs of the baseline, if triage will use one.
+    /// The configuration of the known-good build on which reproducers also run, if there is one.
     pub baseline: Option<Result<Config, Rejection>>,
 }
 
@@ -30,20 +33,21 @@ pub struct ParsedSettings {
 pub struct ParsedCommand {
     /// What the flags ask for.
     pub test: RequestedTest,
-    /// The flags that the settings' values have.
+    /// The flags that come from the user's settings.
     pub own_flags: Vec<String>,
-    /// The flags for defaults that differ from those of `test`.
+    /// The flags that set a nightly run's defaults, where those differ from the defaults of `test`.
     pub default_flags: Vec<String>,
 }
 
 /// A target of the settings, with the flags that follow it there.
 #[derive(Debug)]
 pub struct ParsedTarget {
-    /// The default workload on it. The probes of a sweep take their target from this.
+    /// A plan of the default workload on this target, from which probes take their target.
     pub without_faults: Result<TargetPlan, Rejection>,
     /// A configuration with this target, if any workload fits its flags.
     pub config: Option<Config>,
-    /// The tests of those declared fixes whose reproducers are flags, by bug.
+    /// The test of each known bug that was declared fixed, by name, if its reproducer is given as
+    /// flags.
     pub reproducers: BTreeMap<String, Result<RequestedTest, Rejection>>,
 }
 

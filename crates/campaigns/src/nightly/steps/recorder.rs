@@ -2,6 +2,9 @@
 //!
 //! Each function appends to the journal, updates the records of bugs where the step is final, and
 //! rewrites the summaries. So whenever the process is killed, its files have all that it had found.
+//!
+//! A *row* is the stored result of one step, such as a test or the self-test. *Triage* searches for
+//! a bug's reproducer (a small plan that shows it), or reruns that to prove a fix.
 
 use crate::{
     CampaignError,
@@ -35,7 +38,8 @@ pub fn found(results: &mut Results, row: &Record) -> Result<(), CampaignError> {
     Ok(())
 }
 
-/// Records the result of a step, and returns it as it counts.
+/// Records and returns the result of a step. A valid result becomes unknown unless the self-test
+/// has passed.
 pub fn ended(results: &mut Results, row: Record) -> Result<Record, CampaignError> {
     let mut row = trust::believed(row, trust::trusted(&results.journal.rows));
     if row.saved.is_none() {
@@ -47,7 +51,8 @@ pub fn ended(results: &mut Results, row: Record) -> Result<Record, CampaignError
     Ok(row)
 }
 
-/// Records the result of a bug's triage, and returns it with what follows for the bug.
+/// Records the result of a bug's triage. Returns it with `fixed` and `is_another_bug` set from the
+/// bug's updated record.
 pub fn triaged(results: &mut Results, mut result: Triaged) -> Result<Triaged, CampaignError> {
     let night = folders::name_of(&results.folder);
     let observation = Observation::of_triage(&results.journal.header, &result, &night);
@@ -62,7 +67,8 @@ pub fn triaged(results: &mut Results, mut result: Triaged) -> Result<Triaged, Ca
     Ok(result)
 }
 
-/// A declared bug may show in many runs of every night, so only one of their plans is saved.
+/// Saves a run's plan if it showed one of the user's known issues that has no plan yet. Such a bug
+/// may show in many runs of every night, and one plan is enough.
 fn save_plan_of_declared_bug(
     results: &Results,
     row: &Record,

@@ -1,4 +1,7 @@
-//! [`Due`]: what the scheduler hands to the triage, and the searches with which the work can begin.
+//! [`Due`]: one bug that the scheduler hands to triage, with its target and time allowance.
+//!
+//! *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns that to prove a
+//! fix. A *search* shrinks a failed plan, and can continue over several nightly runs (*nights*).
 
 use super::searches;
 use crate::{
@@ -19,23 +22,24 @@ use std::{path::Path, time::Duration};
 #[derive(Debug)]
 pub struct Due {
     pub bug: Bug,
-    /// Tonight's target, and its name.
+    /// The target in tonight's settings.
     pub origin: Origin,
+    /// The name of that target.
     pub target: String,
-    /// The runs that showed it there tonight, the soonest first.
+    /// The results of tonight's runs that showed the bug there, the quickest to show it first.
     pub rows: Vec<Record>,
-    /// Without any time, its search is only prepared for the next nightly run.
+    /// The time allowed. If it is zero, the search is only prepared for the next nightly run.
     pub time: Duration,
 }
 
 impl Due {
-    /// Returns a turn without time.
+    /// Returns the work on a bug, with no time allotted yet.
     pub fn new(bug: &Bug, origin: Origin, rows: Vec<Record>, settings: &NightSettings) -> Self {
         let target = settings.target_name(origin.number);
         Self { bug: bug.clone(), origin, target, rows, time: Duration::ZERO }
     }
 
-    /// Returns its result before the first attempt.
+    /// Returns the initial result, which names the bug and the target and has no attempts yet.
     pub fn first_result(&self) -> Triaged {
         let Self { bug, target, .. } = self;
         let suffix = if bug.targets.len() > 1 { format!(".{target}") } else { String::new() };
@@ -60,7 +64,8 @@ impl Due {
         self.rows.is_empty() && self.bug.plan().is_some()
     }
 
-    /// Returns the search of an earlier night, if it can go on without the reproducer.
+    /// Returns an earlier night's search, if it is unfinished, still has its files, and is not the
+    /// one that produced the current reproducer.
     pub(super) fn earlier_search(&self, night: &Path) -> Option<Search> {
         let found_by = self.bug.plan().map(|plan| &plan.search);
         let can_go_on = |search: &Search| {
@@ -71,7 +76,8 @@ impl Due {
         self.bug.search.clone().filter(can_go_on)
     }
 
-    /// Begins a search from one of tonight's runs, with the triggers that all failures suggest.
+    /// Begins a search from one of tonight's runs. Its hints about what triggers the bug come from
+    /// all of the bug's failures, and not only from this run.
     pub(super) fn search_from(&self, row: &Record, night: &Path) -> Result<Search, CampaignError> {
         let gone = || CampaignError::Unsuited("its run is gone".into());
         let run = row.run.as_ref().and_then(|run| folders::inside(night, run)).ok_or_else(gone)?;

@@ -2,6 +2,9 @@
 //!
 //! Each has the failed `plan.json` and its `rounds/`, and the journal and results of `shrink`. So a
 //! search continues in a later nightly run, or on another machine.
+//!
+//! In this file, `night` is the directory of one nightly run, and `nights` is its parent. A *shard*
+//! is one machine's share of a nightly run, which `nightly merge` combines with the others.
 
 use crate::{
     CampaignError,
@@ -33,7 +36,8 @@ pub fn begin(identity: &BugId, run: &RunDirectory, night: &Path) -> Result<Searc
     let missing = || CampaignError::Unexpected("its run has no verdict with this failure".into());
     let verdict = Verdict::read(run)?.ok_or_else(missing)?;
     let sought = Sought::named(&verdict, identity).ok_or_else(missing)?;
-    // A search of episodes has shrunk them already.
+    // If an episode (a short test case within the run) failed, start from its plan, which the run
+    // has already shrunk.
     let episode = verdict.findings.iter().find_map(|finding| match finding.subject {
         Some(Subject::Episode(number)) if sought.is(finding) => Some(run.episode(number)),
         _ => None,
@@ -54,7 +58,7 @@ pub fn folder(search: &Search, night: &Path) -> Option<PathBuf> {
     folders::inside(failing.path(), relative).filter(|path| path.join("plan.json").is_file())
 }
 
-/// Returns true if a search has made a step.
+/// Returns true if a search has made a step: its journal has a line after the header.
 pub fn has_begun(search: &Search, night: &Path) -> bool {
     let journal = folder(search, night).and_then(|folder| fs::read(folder.join(JOURNAL)).ok());
     journal.is_some_and(|bytes| bytes.trim_ascii_end().contains(&b'\n'))
@@ -66,7 +70,7 @@ pub fn hand_over(search: &Search, night: &Path) -> Result<(), CampaignError> {
     folders::copy_tree(&from, &folders::failing(night)?.join(name_in_shard(search)))
 }
 
-/// Takes a search from a shard's night, if it has got further there.
+/// Copies a search from a shard's directory, unless the local copy has a longer journal.
 pub fn adopt(search: &Search, shard: &Path, night: &Path) -> Result<(), CampaignError> {
     let from = folders::inside(shard, format!("failing/{}", name_in_shard(search)));
     let Some(from) = from.filter(|from| from.is_dir()) else { return Ok(()) };
@@ -82,6 +86,8 @@ pub fn remove_unused(bugs: &Bugs, nights: &Path) {
         let is_in_entry = |search: &Search| entry.file_name() == *search.folder;
         let owners = || bugs.0.values().filter(|bug| bug.search.as_ref().is_some_and(is_in_entry));
         let is_used = owners().any(|bug| !bug.plans.is_empty());
+        // A folder of an earlier release may hold the only copy of a reproducer, so it stays until
+        // a bug's record refers to it.
         let awaits_record = owners().next().is_none() && migrate::has_case(&entry.path());
         if !is_used && !awaits_record && entry.path().join("plan.json").is_file() {
             let _ = fs::remove_dir_all(entry.path());

@@ -28,7 +28,8 @@ pub fn write(results: &Results) -> Result<Summary, CampaignError> {
     Ok(summary)
 }
 
-/// Writes those files and the issues, and prints the table. `annotate` adds GitHub's annotations.
+/// Writes the files of `write` and the text for each bug's issue, and prints the table of results.
+/// `annotate` also prints GitHub Actions annotations.
 pub fn publish(results: &Results, annotate: bool) -> Result<Summary, CampaignError> {
     let summary = write(results)?;
     write_issues(&summary, &results.folder)?;
@@ -43,9 +44,10 @@ pub fn publish(results: &Results, annotate: bool) -> Result<Summary, CampaignErr
     Ok(summary)
 }
 
-/// Writes a file for each bug that showed or is fixed, from which a workflow updates its issue.
+/// Writes a Markdown file for each bug that showed or is fixed, from which a CI workflow updates
+/// the issue tracker. Bugs in the tester's own registry of known bugs are left out.
 fn write_issues(summary: &Summary, night: &Path) -> Result<(), CampaignError> {
-    // Those of an interrupted try may no longer be true.
+    // Files that were written before an interruption may be out of date.
     folders::remove_issues(night);
     // A fix is written again, in case the workflow has missed the night that proved it.
     let is_own = |bug: &&BugView| !bug.found.known || bug.found.is_declared();

@@ -1,4 +1,7 @@
-//! The results of a triage in words, and what is left to do.
+//! Formats the result of a bug's triage as lines for reports, including the work that is left.
+//!
+//! *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns that to prove a
+//! fix. It also runs the reproducer on the *baseline*, a build that is thought to be good.
 
 use crate::nightly::records::bugs::{ReproducerReport, Triaged};
 use text::words::counted;
@@ -50,6 +53,7 @@ fn rate(reproducer: &ReproducerReport, title: &str) -> String {
     format!("{}, the last time with {shows}", reproducer.rate())
 }
 
+/// Returns why the triage did not finish and what happens next, or `None` if it finished.
 fn unfinished(result: &Triaged) -> Option<String> {
     let sentence = match &result.error {
         Some(error) => return Some(format!("stopped: {error}")),

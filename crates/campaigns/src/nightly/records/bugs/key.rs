@@ -1,10 +1,12 @@
-//! The keys of bugs. They name files and the issues of users, so they must never change.
+//! Derives a bug's key, its stable ID, from its identity (a known bug's name, or a symptom).
+//!
+//! Keys appear in file names and in users' issue trackers, so they must never change.
 
 use findings::BugId;
 use run_directory::file_name;
 
-/// Returns the key of the first bug with an identity. So a folder that has lost its records gives
-/// a bug the same key again.
+/// Returns the key of the first bug with this identity; later ones add a number to it. It depends
+/// only on the identity, so a bug gets the same key again if the records are lost.
 pub fn stem(identity: &BugId) -> String {
     let identity = identity.as_str();
     let is_plain = |letter: &char| letter.is_ascii_alphanumeric() || *letter == '-';

@@ -1,11 +1,12 @@
-//! The bugs of a folder of nightly runs: one stored record for each. Pure.
+//! Tracks bugs across nightly runs, with one stored record for each bug. It does no I/O.
 //!
-//! The journal of a nightly run gives `observation`s. The `collection` gives each to its `owner`,
-//! and `record` returns the next state of that bug. All reports are made from a `view` of
-//! the records.
+//! A nightly run's journal is turned into events (`observation`). `collection` passes each to the
+//! record that it belongs to (`owner`), and `record` computes that bug's next state. Reports read
+//! the records through `view`.
 //!
-//! A crash is known by its signature. Wrong data is known only by its kind, so a failure counts as
-//! the bug of that kind until its reproducer has stopped failing and another plan fails instead.
+//! A crash is identified by its signature. Wrong data has only a kind, which several bugs can
+//! share. Such a failure is therefore attributed to the existing bug of that kind, until that bug's
+//! reproducer has stopped failing and another plan fails instead.
 
 mod build;
 mod collection;

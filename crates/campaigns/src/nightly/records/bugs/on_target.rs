@@ -1,27 +1,35 @@
 //! [`OnTarget`]: the builds of one target that have shown a bug, and the passes that count towards
 //! its fix there. Pure.
+//!
+//! A bug is fixed on a target once its reproducer has passed often enough on builds later than
+//! those that showed it. Builds with equal versions are ordered by when nightly runs first tested
+//! them.
 
 use super::{KnownBuilds, Moment, TestedBuild};
 use crate::{nightly::settings::Origin, statistics::Runs};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 
-/// What one target has shown.
+/// The state of one bug on one target.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct OnTarget {
+    /// Identifies the target, also after the settings have changed.
     pub origin: Origin,
-    /// The builds that showed the bug, and those of them on which its reproducer failed.
+    /// The builds on which any run showed the bug.
     pub(crate) shown_on: VecDeque<TestedBuild>,
+    /// Those of `shown_on` on which the bug's reproducer failed.
     pub(crate) reproduced_on: VecDeque<TestedBuild>,
-    /// The other builds that the folder knew by then. `None` until they have been looked up.
+    /// Other builds that had been tested before the bug showed, and so cannot prove a fix. `None`
+    /// until they have been looked up.
     pub(crate) earlier: Option<KnownBuilds>,
-    /// The last build on which it passed.
+    /// The last build on which the reproducer passed.
     pub passed_on: Option<TestedBuild>,
     /// The passes of the reproducer on later builds than those on which it failed.
     pub streak: u32,
-    /// The part of them that came after the bug last showed.
+    /// The number of passes in `streak` that came after any run last showed the bug.
     pub passes: u32,
+    /// Set once there are enough passes to prove a fix.
     pub fixed: Option<Fixed>,
 }
 
@@ -51,9 +59,10 @@ impl OnTarget {
             && self.earlier.as_ref().is_none_or(|earlier| !earlier.has_part_of(build, failed))
     }
 
-    /// Notes which builds the folder knew when the bug showed on this one.
+    /// Records that the `known` builds predate `build`, on which the bug has just shown.
     pub(super) fn note_earlier(&mut self, build: &TestedBuild, known: &KnownBuilds) {
-        // An old build that shows the bug does not make the newer ones any older.
+        // If the bug shows on an old build, the known builds may be newer, and can still prove a
+        // fix.
         let is_old = !self.showed_before(build)
             || self.passed_on.as_ref().is_some_and(|passed| build.is_older_than(passed));
         let earlier = self.earlier.get_or_insert_default();

@@ -2,21 +2,26 @@
 //!
 //! [`findings::BugId::matches`] compares two identities. A record knows more: the other symptoms of its
 //! bug, the faults that its reproducer needs, and whether it is fixed.
+//!
+//! Each bug has one record. An *identity* is a known bug's name or a symptom, and a *sighting* is
+//! one failure in one run. A *known issue* is a bug that the user has declared in the settings, so
+//! that it does not fail the run.
 
 use super::{
     Bug,
     observation::{Observation, Sighting},
 };
 
-/// How well a failure fits a record. The fields are compared in this order.
+/// How well a failure fits a record. Earlier fields take priority, and true is better.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a criterion of an order")]
 struct Fit {
-    /// The identity is the record's. One known issue can cover several bugs, and then the covered
-    /// identity is the record's too.
+    /// The identities match, including the failure that a known issue covers, since one issue can
+    /// cover several bugs. Also true if a newly declared issue covers the record's bug.
     is_exact: bool,
+    /// The identities match, whatever a known issue covers.
     has_identity: bool,
-    /// The run had the record's reproducer.
+    /// The failed run was a run of the record's reproducer.
     is_own_plan: bool,
     is_unfixed: bool,
     /// The reproducer has not stopped failing on this target.
@@ -25,7 +30,7 @@ struct Fit {
     has_trigger: bool,
 }
 
-/// Returns the record that a failure fits best, and of equals the one that showed last.
+/// Returns the record that a failure fits best. A tie goes to the bug that showed most recently.
 pub fn among<'a>(
     bugs: impl Iterator<Item = &'a Bug>,
     sighting: &Sighting,
@@ -40,6 +45,7 @@ fn fit(bug: &Bug, sighting: &Sighting, observation: &Observation) -> Option<Fit>
     let own = &bug.shown.found;
     let found = &sighting.found;
     let has_identity = own.has_identity_of(found);
+    // Declaring a known issue changes a failure's identity, but the bug must keep its record.
     let is_newly_declared = !own.known
         && found.covers.as_ref() == Some(&own.identity)
         && bug.shown.last.night != observation.at.night;

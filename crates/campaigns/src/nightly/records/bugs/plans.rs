@@ -1,6 +1,8 @@
-//! The plans of a bug that last from night to night: its reproducer, and the search for a smaller one.
+//! The plans that are kept with a bug between nightly runs: its reproducer, and the search for a
+//! smaller one.
 //!
-//! Both are parts of the bug's record, which may be somebody else's. So they choose no program.
+//! Both are stored in the bug's record, which may come from an untrusted source. They therefore
+//! cannot choose which programs are started.
 
 use crate::{
     CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, ledger::actions_of,
@@ -18,13 +20,16 @@ const TRIGGER_FAULTS_MAX: usize = 3;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct StoredPlan {
-    /// A hash that tells it from the bug's other plans.
+    /// A hash of the plan and its rounds, which distinguishes it from the bug's other plans.
     pub id: String,
-    /// As in `plan.json`, and the earlier rounds by their numbers.
+    /// The plan, in the format of `plan.json`.
     pub plan: Value,
+    /// The plans of the runs that must precede it on the same cluster, by round number.
     pub rounds: BTreeMap<u16, Value>,
+    /// The failure that the plan reproduces.
     pub sought: Sought,
-    /// The actions of the faults that it needs.
+    /// The fault actions, such as kill or pause, that the bug needs. Empty if the plan has too many
+    /// faults to tell.
     pub trigger: BTreeSet<String>,
     /// The folder of the search that found it.
     pub search: String,
@@ -34,7 +39,9 @@ pub struct StoredPlan {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Search {
+    /// The name of its folder in `failing-plans/triage/`.
     pub folder: String,
+    /// The failure that `shrink` must preserve, with hints about its cause.
     pub wanted: Wanted,
     /// True once there is no further step to try.
     pub is_over: bool,
@@ -72,7 +79,7 @@ impl StoredPlan {
         Ok((plan, earlier))
     }
 
-    /// Returns true if a run with faults of these actions had all that it needs.
+    /// Returns true if a run's fault `actions` include all that this reproducer needs.
     pub(crate) fn fits(&self, actions: &BTreeSet<String>) -> bool {
         self.trigger.is_subset(actions)
     }

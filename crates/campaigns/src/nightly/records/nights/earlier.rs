@@ -1,4 +1,8 @@
 //! [`Earlier`]: when each step last ran, and whether this binary has passed its self-test.
+//!
+//! The scheduler uses this to prefer neglected tests, and to skip the self-test, which checks that
+//! the tester detects its injected defects. A *step* is a test or the self-test, a *label* is its
+//! name, and a *row* is its stored result.
 
 use super::{migrate, past::PastNight};
 use crate::{
@@ -9,14 +13,17 @@ use crate::{
 /// The steps of earlier nightly runs.
 #[derive(Debug, Default)]
 pub struct Earlier {
-    /// The number of runs of each cell.
+    /// How often each test has run, by label.
     pub tried: Tried,
     pub history: TestHistory,
     self_tests: Vec<Record>,
 }
 
 impl Earlier {
+    /// Collects the history of these nightly runs, which must be ordered oldest first.
     pub fn of(nights: &[PastNight]) -> Self {
+        // A stored history covers only the nights before its own. So take the newest one, and add
+        // the rows of its night and of all later ones.
         let last = nights.iter().rposition(|night| night.history.is_some());
         let mut history = last.and_then(|place| nights[place].history.clone()).unwrap_or_default();
         let (summed_up, later) = nights.split_at(last.unwrap_or_default());
@@ -35,7 +42,7 @@ impl Earlier {
         self.history.last_run(label).map(|(night, _)| night)
     }
 
-    /// Returns the same, if the step passed there.
+    /// Like `last_run`, but returns `None` unless that run passed or showed only known bugs.
     pub fn last_pass(&self, label: &str) -> Option<usize> {
         let (night, outcome) = self.history.last_run(label)?;
         (outcome <= RunOutcome::Known).then_some(night)

@@ -1,14 +1,16 @@
-//! What the nights of earlier releases did not hand on to later ones.
+//! Handles nightly runs (*nights*) of earlier releases, whose summaries have no history of tests,
+//! or one without builds.
 
 use super::past::PastNight;
 use crate::nightly::records::summary::history::TestHistory;
 
-/// Returns true if a night's release kept records of bugs. They came with the history of tests.
+/// Returns true if the release that ran a night kept a record for each bug. Those records were
+/// introduced together with the history of tests.
 pub fn had_records(night: &PastNight) -> bool {
     night.history.is_some()
 }
 
-/// Gives a history the builds of the nights that it sums up, if its release did not store them.
+/// Fills in a history's missing builds from `summed_up`, the nights that the history covers.
 pub fn complete_history(history: &mut TestHistory, summed_up: &[PastNight]) {
     if history.builds.is_empty() {
         for night in summed_up {

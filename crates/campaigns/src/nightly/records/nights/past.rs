@@ -1,4 +1,8 @@
 //! [`PastNight`]: an earlier nightly run, read from its summary or its journal.
+//!
+//! A *night* is one nightly run. A *row* is the stored result of one step, such as a test or the
+//! self-test. The *journal* gets each row as it happens, and the *summary* is derived from the
+//! journal.
 
 use super::newest_first;
 use crate::{
@@ -32,15 +36,16 @@ pub struct PastNight {
     pub began: String,
     pub seed: u64,
     pub shard: Shard,
+    /// False if the night was interrupted or is still running.
     pub is_over: bool,
     pub outcome: RunOutcome,
     pub settings: NightSettings,
     pub server_settings: Vec<Vec<ServerSetting>>,
     pub rows: Vec<Record>,
     pub bugs: Vec<BugView>,
-    /// The keys of the bugs that it has triaged.
+    /// The keys of the bugs for which it searched for a reproducer, or reran one.
     pub triaged: BTreeSet<String>,
-    /// That of the nights before it, if its summary has one.
+    /// When each test ran in the nights before this one. `None` if no summary records that.
     pub history: Option<TestHistory>,
 }
 
@@ -53,6 +58,7 @@ impl PastNight {
         let is_earlier = |night: &Path| before.is_none_or(|before| *name_of(night) < *before);
         for folder in newest_first(nights).filter(|night| is_earlier(night)).take(REMEMBERED_NIGHTS)
         {
+            // Read beyond the usual number only to find a night that has the history of tests.
             if all.len() >= RECENT_NIGHTS && all.iter().any(|night| night.history.is_some()) {
                 break;
             }
@@ -74,7 +80,8 @@ impl PastNight {
         (all, damaged)
     }
 
-    /// A killed job's summary can be behind its journal, or missing.
+    /// Reads one night. If it did not finish, the journal is preferred, because a killed process
+    /// may have left the summary stale or missing.
     fn of(folder: &Path, summary: Option<Summary>) -> Option<Self> {
         let stored = summary.map(|summary| Self::of_summary(summary, folder));
         if stored.as_ref().is_some_and(|night| night.is_over) {
@@ -102,7 +109,7 @@ impl PastNight {
 
     /// Returns the night in a folder as its summary has it.
     pub fn of_summary(mut summary: Summary, folder: &Path) -> Self {
-        // They are most of a row's memory, and only their own night reports them.
+        // `requests` takes most of a row's memory, and later nights do not report it.
         for row in &mut summary.rows {
             row.requests = Vec::new();
         }
@@ -131,6 +138,7 @@ impl PastNight {
         header
     }
 
+    /// Returns an empty state of a bug for the first target in this night's settings.
     pub fn first_target(&self) -> OnTarget {
         OnTarget { origin: Origin::named(&self.settings, ""), ..OnTarget::default() }
     }

@@ -1,4 +1,4 @@
-//! [`Stored`]: what a folder of nights has from before a nightly run.
+//! [`Stored`]: what earlier nightly runs (*nights*) left in their common folder.
 
 use super::{bug_store::BugStore, past::PastNight};
 
@@ -7,6 +7,7 @@ use super::{bug_store::BugStore, past::PastNight};
 pub struct Stored {
     /// The recent nights, oldest first.
     pub past: Vec<PastNight>,
+    /// The record of each bug that they found.
     pub store: BugStore,
     /// A sentence about each file that had to be skipped.
     pub notes: Vec<String>,

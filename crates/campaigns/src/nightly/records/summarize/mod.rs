@@ -1,5 +1,9 @@
 //! Decides what the [`Results`] of a nightly run amount to: its outcome, the `goals` and `situations`
 //! that it has missed, and the states of its bugs. Out: a [`Summary`]. Writes no file.
+//!
+//! A *night* is one nightly run. A *row* is the stored result of one step, such as a test or the
+//! self-test. *Goals* are what the user asked to test. *Situations* are states that some run should
+//! reach, such as a write at a paused leader.
 
 pub mod goals;
 mod situations;
@@ -48,6 +52,7 @@ pub fn summary(results: &Results) -> Summary {
         server_settings: header.server_settings.clone(),
         shard: header.shard,
         rows,
+        // `add_bugs` and `add_earlier_nights` fill in the lists that are left empty here.
         findings: Vec::new(),
         name: folders::name_of(&results.folder),
         bugs: Vec::new(),
@@ -73,7 +78,7 @@ pub fn summary(results: &Results) -> Summary {
     summary
 }
 
-/// Returns what the views of a summary's bugs need to know of it.
+/// Returns the facts about this night that are needed to report the state of each bug.
 pub fn tonight<'a>(summary: &'a Summary, past: &'a [PastNight]) -> Tonight<'a> {
     let recent = past.iter().rev().take(RECENT_NIGHTS).map(|night| &*night.name).collect();
     let Summary { name, settings, rows, triage, .. } = summary;
@@ -94,7 +99,8 @@ fn impossible(step: &Skipped) -> Option<Impossible> {
     Some(Impossible { label: step.label.clone(), reason: why.clone() })
 }
 
-/// Returns the rows, with one for each thing that a finished run has not tested, and their tally.
+/// Returns the rows and their tally (the bugs and the overall verdict). Once the night is over, an
+/// extra row reports each thing that it should have tested and did not.
 fn tallied_rows(results: &Results, skipped: &[Skipped]) -> (Vec<Record>, Tally) {
     let Results { journal, matrix, .. } = results;
     let is_over = journal.over.is_some();
@@ -108,7 +114,8 @@ fn tallied_rows(results: &Results, skipped: &[Skipped]) -> (Vec<Record>, Tally) 
     (rows, tally)
 }
 
-/// Returns the labels of the tests without a row. Random plans only fill the time.
+/// Returns the labels of the tests that have not ended. Random plans are left out, because they
+/// only fill spare time.
 fn pending(Results { journal, matrix, .. }: &Results) -> Vec<String> {
     let ended: BTreeSet<&String> = journal.rows.iter().map(|row| &row.label).collect();
     let labels = matrix.cells.iter().map(|cell| &cell.label).filter(|label| !ended.contains(label));
@@ -133,6 +140,7 @@ fn add_bugs(summary: &mut Summary, Results { folder, journal, store, past, .. }:
     }
 }
 
+/// Adds the figures that span several nights: the trend, and how often each known issue showed.
 fn add_earlier_nights(summary: &mut Summary, past: &[PastNight]) {
     let earlier = past.iter().filter(|night| night.began < summary.began);
     let earlier = earlier.map(|night| (&*night.began, night.outcome, &night.rows[..]));

@@ -1,5 +1,7 @@
-//! [`TestHistory`]: when each test last ran. Each summary hands it on to the next, so a nightly run
-//! reads only the last few nights, however many there are.
+//! [`TestHistory`]: when each test last ran, over all nightly runs (*nights*).
+//!
+//! Each summary stores the history up to its own night, so the next night needs to read only the
+//! last few summaries. A test is identified by its *label*, and a *row* is the result of one run.
 
 use crate::{
     ledger::{Record, Role, RunOutcome, StepReason},
@@ -14,6 +16,7 @@ pub const REMEMBERED_NIGHTS: usize = 400;
 /// The tests of some nights, by label, and the builds that they had.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct TestHistory {
+    /// The number of nights added so far, which is also the number of the latest.
     nights: usize,
     tests: BTreeMap<String, TestRuns>,
     #[serde(default)]
@@ -22,10 +25,12 @@ pub struct TestHistory {
 
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 struct TestRuns {
-    /// The number of its runs as a new test.
+    /// How often it ran as a regular test. Reruns of failures and known issues do not count.
     runs: u64,
-    /// The number of the last night that ran it, and its outcome unless it is due again at once.
+    /// The number of the last night that ran it.
     night: usize,
+    /// Its outcome in that night. `None` if the result was unknown and may hide a failure: the test
+    /// then counts as never run, and is scheduled again soon.
     outcome: Option<RunOutcome>,
 }
 
@@ -49,7 +54,7 @@ impl TestHistory {
         self.tests.retain(|_, test| self.nights.saturating_sub(test.night) < REMEMBERED_NIGHTS);
     }
 
-    /// Returns how often each label has run as a new test.
+    /// Returns how often each label has run as a regular test.
     pub fn tried(&self) -> Tried {
         let tried = self.tests.iter().filter(|(_, test)| test.runs > 0);
         tried.map(|(label, test)| (label.clone(), test.runs)).collect()

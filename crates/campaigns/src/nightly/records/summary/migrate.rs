@@ -10,15 +10,17 @@ use crate::{
 };
 use findings::migrate::IdentityForm;
 
-/// Gives a summary what its release did not store.
+/// Derives the fields that an earlier release did not store in a summary.
 pub fn complete_summary(summary: &mut Summary) {
     let settings = &summary.settings;
     for row in &mut summary.rows {
         complete_row(row, settings);
     }
+    // Releases that store the history of tests also store everything below.
     if summary.test_history.is_some() {
         return;
     }
+    // Old summaries list skipped steps only by their labels, in `not_run` and `impossible`.
     if summary.skipped.is_empty() {
         let late = summary.not_run.iter().map(|label| (label, Skip::NoTime));
         let impossible = summary
@@ -28,6 +30,7 @@ pub fn complete_summary(summary: &mut Summary) {
         let all = late.chain(impossible);
         summary.skipped = all.filter_map(|(label, why)| skipped(label, why, settings)).collect();
     }
+    // Link each bug to the runs that showed it, and to the search for its reproducer (`triage`).
     for bug in &mut summary.bugs {
         bug.found.identity_form = IdentityForm::of_earlier(&bug.found.identity);
         let groups = summary.findings.iter().filter(|group| group.found.is_same_bug(&bug.found));

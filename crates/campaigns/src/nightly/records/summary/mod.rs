@@ -1,6 +1,11 @@
 //! [`Summary`]: the contents of `summary.json`, format version 1, from which every view is made.
 //!
 //! docs/formats.md has its fields. Its `test-history` is only for the next nightly run.
+//!
+//! A *night* is one nightly run. A *row* is the stored result of one step, such as a test or the
+//! self-test. A *label* is a step's name. *Triage* searches for a bug's reproducer (a small plan
+//! that shows it), or reruns that to prove a fix. A *known issue* is a bug that the user has
+//! declared in the settings, so that it does not fail the run.
 
 pub mod found;
 pub mod history;
@@ -38,7 +43,7 @@ use trend::Trend;
 pub const FILE: &str = "summary.json";
 pub const FORMAT: &str = "jepsen-tikv night summary";
 pub const VERSION: u32 = 1;
-/// A night.
+/// The result of one nightly run, which may still be in progress.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Summary {
@@ -55,14 +60,14 @@ pub struct Summary {
     pub outcome: RunOutcome,
     /// The exit code of the program.
     pub exit_code: u8,
-    /// True if the self-test passed.
+    /// True if the self-test passed, which shows that the tester detects its injected defects.
     pub trusted: bool,
     /// The night's settings.
     pub settings: NightSettings,
-    /// The user's server settings of each target, unless none has any.
+    /// The user's server settings, indexed by target. Empty if no target has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub server_settings: Vec<Vec<ServerSetting>>,
-    /// The part of the night that this is.
+    /// This machine's share of the tests, if several machines divide the night.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
     /// Every run in order.
@@ -85,19 +90,20 @@ pub struct Summary {
     /// The programs of all rows.
     #[serde(default)]
     pub builds: Vec<Build>,
+    /// Remarks that belong to no single row.
     #[serde(default)]
     pub notes: Vec<String>,
     /// The steps that did not run, each with its reason.
     #[serde(default)]
     pub skipped: Vec<Skipped>,
-    /// The labels of those that were possible.
+    /// The labels of the skipped steps that could have run.
     pub not_run: Vec<String>,
     /// Combinations that no run can have.
     pub impossible: Vec<Impossible>,
-    /// Situations that no run of the night reached.
+    /// Situations, such as a write at a paused leader, that no run of the night reached.
     #[serde(default)]
     pub never_reached: Vec<Sometimes>,
-    /// Those of them that its faults can reach.
+    /// Those of `never_reached` that the night's faults could have caused.
     #[serde(skip)]
     pub missed_within_reach: Vec<Sometimes>,
     /// Runs that an interruption cut short.
@@ -107,13 +113,13 @@ pub struct Summary {
     /// The number of times that each known issue was shown in the recent nights.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub known_issues: Vec<TimesShown>,
-    /// The tests that have not ended, while the night has not.
+    /// The labels of the tests that have not ended. Empty once the night is over.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<String>,
     /// What the nights before this one have run.
     #[serde(default)]
     pub test_history: Option<TestHistory>,
-    /// True if a target has rounds, even if none ran.
+    /// True if rounds (runs that share a long-lived cluster) were planned, even if none ran.
     #[serde(skip)]
     pub has_rounds: bool,
     /// The result, of which `outcome`, `exit_code` and `findings` are views.
@@ -148,7 +154,7 @@ impl Summary {
         Ok(text)
     }
 
-    /// Returns the end of the night.
+    /// Returns how the command ends, which determines its exit code.
     pub fn end(&self, codes: ExitCodes) -> CommandEnd {
         ending(&self.rows, &self.tally, codes).1
     }
@@ -198,7 +204,8 @@ impl Summary {
         format!("{}: {}{}", counted(runs().count(), "run"), outcomes.join(", "), self.left_out())
     }
 
-    /// Returns the end of that line. The other reasons have text of their own, and a line each.
+    /// Returns the suffix of `counts`: the number of skipped steps for each reason. Unusable and
+    /// impossible steps are omitted, because each is reported on a line of its own.
     pub fn left_out(&self) -> String {
         let skipped = self.skipped_by_reason().into_iter();
         let plain = skipped
@@ -231,7 +238,7 @@ impl Summary {
         rows.sort_by_key(|row| row.archive.is_none());
         for row in rows {
             let archive = row.archive.as_ref().map(|file| night.join(file).display().to_string());
-            // A round that has failed is not audited.
+            // A failed round is not audited, so its undecided audit is no reason for a warning.
             let is_news = |doubt: &Doubt| {
                 row.outcome != RunOutcome::Invalid || !matches!(doubt, Doubt::UndecidedAudit(_))
             };
@@ -260,7 +267,7 @@ impl Summary {
         all
     }
 
-    /// Returns how much of the matrix was run, if some of it was not.
+    /// Returns a sentence on how many of the planned tests ran, or `None` if all possible ones did.
     pub fn cells_ran(&self) -> Option<String> {
         let new = || self.rows.iter().filter(|row| row.step.is_new_test());
         let rounds = new().filter(|row| row.step.is_round()).count();
@@ -275,7 +282,7 @@ impl Summary {
         (left > 0).then(|| format!("{rounds}{ran} of {} plans ran", ran + left))
     }
 
-    /// Returns the rows that keep the night from passing or need explaining, apart from its bugs.
+    /// Returns the rows that have no verdict, except those that were retried.
     pub fn undecided(&self) -> impl Iterator<Item = &Record> {
         self.rows
             .iter()
@@ -306,8 +313,8 @@ impl Summary {
     }
 }
 
-/// Returns the night's outcome and its end. An error of the settings, the target or the tester has
-/// an exit code of its own, which comes before the verdict.
+/// Returns the night's outcome, and how the command ends. An error in the settings, the target or
+/// the tester has its own exit code, which takes priority over the verdict.
 pub fn ending(rows: &[Record], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let runs = rows.iter().filter(|row| row.step.role != Role::SelfTest);
     let errors = runs.chain(trust::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);

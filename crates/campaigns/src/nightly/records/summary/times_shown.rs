@@ -1,4 +1,8 @@
-//! Counts how often the run of each known issue has shown it.
+//! Counts how often each known issue still reproduces.
+//!
+//! A *known issue* is a bug that the user has declared in the settings, so that it does not fail
+//! the run. If it has `shown-by` flags, nightly runs (*nights*) run that test to see whether the
+//! bug is still there.
 
 use crate::{
     known::KnownIssue,
@@ -13,9 +17,9 @@ use serde::{Deserialize, Serialize};
 pub struct TimesShown {
     /// The issue's name.
     pub name: String,
-    /// The command of the last run that was to show it.
+    /// The command of the last run that tried to reproduce it.
     pub command: String,
-    /// The number of runs that were to show it and ended with a verdict.
+    /// The number of such runs that either passed or showed the issue.
     pub runs: u64,
     /// The number of these that showed it.
     pub shown: u64,
@@ -23,8 +27,8 @@ pub struct TimesShown {
     pub last: Option<String>,
 }
 
-/// Counts how often each issue was shown. `nights` are the beginnings of all nights with their
-/// rows, oldest first.
+/// Returns the counts of each issue whose test has run. `nights` has each night's start time and
+/// the results of its steps, oldest first.
 pub fn counted(settings: &NightSettings, nights: &[(&str, &[Record])]) -> Vec<TimesShown> {
     let of_issue = |issue: KnownIssue| {
         let label = issue.label();

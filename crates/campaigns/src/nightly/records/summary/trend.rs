@@ -4,7 +4,7 @@ use crate::ledger::{Record, RunOutcome, StepReason};
 use liveness::Spread;
 use serde::{Deserialize, Serialize};
 
-/// A night in brief.
+/// The figures of one nightly run (a *night*). A figure is `None` if no run measured it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Trend {
@@ -12,18 +12,18 @@ pub struct Trend {
     pub began: String,
     /// The outcome of the night.
     pub outcome: RunOutcome,
-    /// The number of runs of the matrix.
+    /// The number of regular test runs, without the self-test and reruns of failures or known bugs.
     pub runs: usize,
     /// The median of the runs' throughput.
     pub ok_per_second: Option<f64>,
-    /// The largest of the runs' gaps.
+    /// The longest time without a successful operation that overlapped a fault, in any run.
     pub longest_gap_ms: Option<f64>,
-    /// The median of the times to check.
+    /// The median time to check a run's history.
     pub check_ms: Option<f64>,
     /// The median of the runs' median times to failover, and the worst time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failover_ms: Option<(u64, u64)>,
-    /// The same for the time to full recovery.
+    /// The median of the runs' median times to full recovery, and the worst time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery_ms: Option<(u64, u64)>,
 }
