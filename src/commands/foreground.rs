@@ -1,6 +1,8 @@
-//! A run that has the process to itself: its live views, its signals and its summary.
+//! Runs one plan in the foreground, with its live views, its signal handling and its summary.
 //!
-//! In: a plan that has the user's consent and is in its run directory. Out: the exit code.
+//! In: a plan that the user has consented to, and that is stored in its run directory. Out: the
+//! exit code. The *live views* are the progress display, the terminal dashboard, the metrics and
+//! the *live page*, which shows the run in a browser.
 
 use crate::{
     failure::{Exit, Failure},
@@ -56,6 +58,7 @@ pub fn run(
     foreground.finish(result.map(|outcome| outcome.verdict))
 }
 
+/// The state of the run, which `harness::run` updates between its steps through `Caller`.
 struct Foreground<'a> {
     plan: &'a Plan,
     options: OutputOptions,
@@ -63,10 +66,11 @@ struct Foreground<'a> {
     coverage_dir: Option<&'a Path>,
     /// Present while a real cluster runs.
     views: Option<LiveViews>,
-    /// It interrupts a simulation, and later makes a signal quit the process.
+    /// During a simulation, a signal interrupts it. During the checks, a signal quits the process.
     signals: Option<SignalListener>,
     /// The live page outlasts the other views, so that it can show the verdict.
     page: EndedPage,
+    /// What the live page will show in the end; `None` until the checks have ended.
     conclusion: Option<Conclusion>,
 }
 
@@ -105,7 +109,8 @@ impl Foreground<'_> {
     /// Ends a run that has no complete history.
     fn not_recorded(mut self, mut failure: Failure) -> Failure {
         self.close_views();
-        // It may quote a store's error with the bounds of a region, which are other users' keys.
+        // The failure may quote a store's error with a region's bounds. On a shared cluster those
+        // can be other applications' keys.
         if self.plan.config.target.capabilities().shared {
             failure.sentence = OwnKeys::of(&self.plan.config).redact_error(&failure.sentence);
         }

@@ -1,5 +1,7 @@
-//! `nightly` and `fuzz`: parses the flags that their settings and reproducers have as text, and hands
-//! the values to the campaign.
+//! The commands `nightly` and `fuzz`, which run many plans in search of bugs.
+//!
+//! Nightly settings and *reproducers* (small tests that show a known bug) contain flags of `test`
+//! as text. The crate `campaigns` does the work but knows no flags, so they are parsed here.
 
 use crate::{
     cli::{
@@ -16,7 +18,7 @@ use campaigns::{
     nightly::{self, Merge},
 };
 
-/// Runs a night, or merges the shards of one.
+/// Starts a nightly run, or merges the results of one that was split into shards.
 pub fn nightly(args: &NightlyArgs) -> Result<Exit, Failure> {
     let Some(NightlyCommand::Merge(merge_args)) = &args.command else {
         let options = args.options()?;
@@ -32,7 +34,9 @@ pub fn nightly(args: &NightlyArgs) -> Result<Exit, Failure> {
     }
 }
 
-/// Runs random plans, or the sweep of probes.
+/// Runs random plans, or the *sweep*: the default search of real TiKV, with short runs (*probes*)
+/// that each aim at one mechanism. The bugs that `--fixed` names are passed on with their
+/// reproducers.
 pub fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     let fuzzing = args.fuzzing()?;
     let mut fixes = Vec::new();

@@ -1,8 +1,11 @@
-//! `test`, and the way in which `scenario`, `simulate` and `replay` run a plan too.
+//! The command `test`. `scenario`, `simulate` and `replay` run their plans through this file too.
 //!
 //! flags → survey → drawn plan → consent → cluster → fitted plan → [`harness::run`]
 //!
-//! Each step gets only the values and files of the one before.
+//! The *survey* inspects the target before the run. The plan is *drawn* at random from the
+//! seed, and needs the user's *consent* if it can harm a cluster of theirs. It is then *fitted* to
+//! the timers and builds of the running servers. Each step gets only the values and files of the
+//! one before.
 
 use crate::{
     cli::{RUNS_TRIED, TestArgs, flags::watching},
@@ -42,7 +45,8 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
     }
     let request = args.request()?;
     let (config, survey) = survey(args.config()?)?;
-    // Longer faults can leave no room for a named one, so each seed is tried with those.
+    // Fitting can lengthen the faults, which may leave no time for one that the user named. So each
+    // candidate seed is evaluated with the fitted lengths.
     let preview = |drawn: &Plan| Ok(vec![pace::fit_lengths(drawn, &survey)?]);
     let plan = args.tested_plan(&request, &config, preview)?;
     args.warn_of_single_fault(&plan);
@@ -54,7 +58,7 @@ pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
 pub fn run(asked: &UserRun<'_>) -> Result<Exit, Failure> {
     let UserRun { options, from, runs_dir, .. } = *asked;
     watching::check(&options)?;
-    // `from` may be the link `latest`, which is about to move.
+    // Read the earlier failure now: `from` may be the link `latest`, which the new run replaces.
     let earlier_failure = from.and_then(replay::failure_of);
     if options.json {
         text::results_to_stderr();
@@ -73,7 +77,8 @@ pub fn run(asked: &UserRun<'_>) -> Result<Exit, Failure> {
     Ok(exit)
 }
 
-/// Creates the run directory with its `plan.json`, once the machine allows the run.
+/// Creates the run directory with its `plan.json`. Before a real run, it heals the faults that
+/// earlier runs left on this machine, and rejects an unsuitable disk or bad server settings.
 fn create_directory(
     plan: &Plan,
     from: Option<&Path>,

@@ -25,13 +25,15 @@ pub fn removes_replicas(fault: &Fault) -> bool {
     )
 }
 
-/// Returns the settings that a known bug needs, and that a run switches off on every store.
+/// Returns the keys of the TiKV settings that some known bug needs, and that this configuration
+/// sets to false on every store. Such a bug cannot excuse a failure of the run.
 pub fn switched_off(config: &Config) -> Vec<String> {
     let TargetConfig::Binaries(programs) = &config.target else { return Vec::new() };
     let is_off = |key: &str, store| {
         let random = programs.stress_groups().iter().flat_map(|group| &group.settings);
         let settings = random.chain(&programs.settings).filter(|setting| setting.key() == key);
         let last_for = |servers| settings.clone().rfind(|setting| setting.servers() == servers);
+        // A store's own setting overrides one for all stores, and among equals the last wins.
         let effective = last_for(Servers::Store(store)).or_else(|| last_for(Servers::Stores));
         effective.is_some_and(|setting| setting.value().as_bool() == Some(false))
     };

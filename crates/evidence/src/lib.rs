@@ -8,6 +8,10 @@
 //!   all, and [`read`] finds them in a history.
 //! - [`migrate`] converts what earlier releases wrote. [`read`] and [`Header::read`] call it.
 //! - [`outages`], [`audit_limits`] and [`known_bugs`] have the rules that a run and its checks share.
+//!
+//! A *promise* is a field of the history's header which declares that the run will record some
+//! evidence. A history that lacks promised evidence is never valid. The *audit* is the comparison,
+//! at the end of a run, of PD's metadata with what the stores hold.
 
 pub mod audit_limits;
 pub mod header;

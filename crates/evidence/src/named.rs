@@ -1,7 +1,8 @@
 //! Finds the region and the stores in a sentence of a record.
 //!
-//! The records of waits and of the audit say what was missing only in a sentence, such as
-//! "store-3 lacks a peer of region 8".
+//! Two kinds of record say what was missing only in a sentence, such as "store-3 lacks a peer of
+//! region 8": the waits of the liveness checks, and the *audit*, which compares PD's metadata with
+//! the stores at the end of a run.
 
 /// The first region and all stores that a sentence names.
 #[derive(Debug)]

@@ -2,6 +2,10 @@
 //!
 //! A record is a pair of nemesis events whose `f` is the record's name. The `value` of the `info`
 //! event is the record, and that of the `invoke` event is normally empty.
+//!
+//! A *promise* is a field of the history's header which declares that the run will record some
+//! evidence. A history that lacks promised evidence is never valid. An *episode* is a short,
+//! generated test case, and a *search* is a run of many.
 
 use histories::{FaultEvent, What};
 use serde::{Serialize, de::DeserializeOwned};
@@ -64,11 +68,11 @@ pub struct Promise(pub(crate) &'static str);
 impl Promise {
     /// The file `change-feed.jsonl`.
     pub const CHANGE_FEED: Self = Self("change-feed");
-    /// The totals of a search of interleavings or of raw sequences.
+    /// The totals of a search whose episodes are interleavings of transactions, or raw sequences.
     pub const EPISODES: Self = Self("interleave");
     /// With [`Self::EPISODES`]: the episodes are raw sequences, which record no operations.
     pub const RAW_SEQUENCES: Self = Self("raw-sequences");
-    /// The totals of a search of administration, which records no operations.
+    /// The totals of a search of administrative commands, which records no operations.
     pub const ADMIN_SEARCH: Self = Self("workload-admin");
     /// The observations of the liveness checks.
     pub const LIVENESS: Self = Self(liveness::Observation::NAME);

@@ -1,7 +1,9 @@
 //! [`BugId`]: the identity of a bug, and the one rule that recognises it in another run.
 //!
-//! The records of `nightly`, and the [`crate::Failure`] that `replay`, `shrink`, `bisect` and the
-//! baseline follow, all compare by [`BugId::matches`]. They differ only in the [`Leeway`] that they allow.
+//! A *finding* is one problem that a check reports. `nightly` uses the identity to group findings
+//! into bugs. `replay`, `shrink`, `bisect` and the comparison with a baseline build use it, through
+//! [`crate::Failure`], to decide whether a run shows the same bug again. All compare by
+//! [`BugId::matches`], and differ only in the [`Leeway`] that they allow.
 
 use crate::{Finding, Kind};
 use serde::{Deserialize, Serialize, de::value};
@@ -16,8 +18,9 @@ use std::fmt;
 #[serde(from = "String", into = "String")]
 pub struct BugId {
     text: String,
+    /// The kind that the text begins with; `None` for the name of a known bug.
     kind: Option<Kind>,
-    /// The position of the detail in the text.
+    /// The byte offset of the *detail*, which is the text after the first slash.
     detail_at: Option<usize>,
 }
 
@@ -29,7 +32,8 @@ pub enum Leeway {
     /// Both are anomalies of transactions. One bug gives several of those, and a run on real TiKV ends
     /// at whichever comes first.
     AnyAnomaly,
-    /// Both have the same signature, which a crash has in an episode as in any other run.
+    /// Both have the same crash signature. A crash during an episode (a short, generated test case)
+    /// has the kind `Episode` instead of `Crash`, but is the same bug.
     CrashInEpisode,
 }
 
@@ -39,7 +43,8 @@ impl BugId {
         finding.bug_name().unwrap_or(&finding.identity).into()
     }
 
-    /// Returns the identity that a finding has if no known issue of the user's excuses it.
+    /// Like `of`, but ignores the known issues that the user declared. It returns the name of a bug
+    /// in the built-in registry, or else the symptom.
     pub fn undeclared(finding: &Finding) -> Self {
         finding.cause.as_deref().unwrap_or(&finding.identity).into()
     }

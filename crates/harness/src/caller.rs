@@ -1,4 +1,6 @@
 //! [`Caller`]: what a command or a campaign does between the steps of a run.
+//!
+//! A *campaign* is a command that runs many plans, such as `nightly` or `fuzz`.
 
 use crate::Report;
 use judge::{JudgeError, Verdict};
@@ -10,7 +12,8 @@ pub trait Caller {
     /// Its own error, which ends the run.
     type Error;
 
-    /// The history is complete. A cluster that was started for this run is gone.
+    /// Called once the history is complete. A cluster that was started for this run is gone by
+    /// then.
     fn recorded(&mut self) -> Result<(), Self::Error> {
         Ok(())
     }
@@ -24,7 +27,10 @@ pub trait Caller {
         Ok(checks())
     }
 
-    /// The checks have ended. Returns the report to publish, if the caller wants one.
+    /// Called once the checks have ended. Returns the report to publish, or `None` for no report.
+    ///
+    /// `troubles` describes the servers that exited after the history ended, and the faults that
+    /// could not be healed.
     fn checked(
         &mut self,
         checked: &mut Result<Verdict, JudgeError>,

@@ -3,13 +3,15 @@
 use judge::{JudgeError, Judging, Verdict};
 use run_directory::RunDirectory;
 
-/// How a history that this process has recorded is checked. Either way a malformed one gives a
-/// verdict with an internal error, and with the failures that still stand.
+/// How a history that this process has recorded is checked.
+///
+/// A malformed history is then the tester's own bug. With either variant it gives a verdict with an
+/// internal error, which keeps the failures that do not depend on the operations, such as crashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Checks {
     /// Also reads the servers' logs, which explain a failure.
     WithServerLogs {
-        /// The number of invalid keys that get a counterexample; `None` = the default.
+        /// The most invalid keys that get a counterexample; `None` keeps the checker's default.
         counterexamples_max: Option<u32>,
     },
     /// Reads only the history, for one of many runs that will mostly be deleted.

@@ -4,6 +4,10 @@
 //! files of the run directory, the summary on the terminal, and the verdict. It knows no flags, and
 //! does not choose plans or ask for consent.
 //!
+//! A *fitted* plan has been adjusted to the timers and builds of its running cluster. A *campaign*
+//! runs many plans, as `nightly` and `fuzz` do. A *part* is one of the consecutive runs into which
+//! a long run is divided.
+//!
 //! Each command or campaign is a [`Caller`], which acts between the steps:
 //!
 //! | Caller | Cluster | Between the steps | Reports |
@@ -74,7 +78,8 @@ pub enum HarnessError<E> {
     /// The history could not be checked, and the caller wanted no report of that.
     #[error(transparent)]
     Check(JudgeError),
-    /// The report says that the history could not be checked, or that the target was in trouble.
+    /// Reporting failed: for example, there is no verdict, or the run is valid but has `troubles`
+    /// (see `Outcome`).
     #[error(transparent)]
     Report(ReportError),
     /// The caller failed between two steps.

@@ -16,13 +16,14 @@ pub struct OutputOptions {
     pub json: bool,
     /// True to list every key in the verdict.
     pub per_key: bool,
-    /// The number of invalid keys that get a counterexample; `None` = the default.
+    /// The most invalid keys that get a counterexample; `None` keeps the checker's default.
     pub counterexamples_max: Option<u32>,
-    /// The size of the history's compressed segments; 0 = one plain file, `None` = the default.
+    /// The size in MiB at which a segment of the history is compressed and the next one begun. 0
+    /// writes one plain file, and `None` means `run::HISTORY_SEGMENT_MIB`.
     pub history_segment_mib: Option<u64>,
-    /// The address of the live page.
+    /// The address at which a web page shows the run's progress; `None` serves no page.
     pub live: Option<SocketAddr>,
-    /// The address of the tester's metrics.
+    /// The address of the tester's own Prometheus metrics; `None` serves none.
     pub metrics: Option<SocketAddr>,
     /// True to show a dashboard in the terminal.
     pub tui: bool,

@@ -25,7 +25,8 @@ impl Report {
     }
 
     /// Writes the verdict's files and prints the summary. Fails if there is no verdict, or if the
-    /// run is valid although its target had `troubles`.
+    /// run is valid but has `troubles`: servers that exited after the history ended, or faults that
+    /// could not be healed.
     pub fn publish(
         &self,
         checked: Result<Verdict, JudgeError>,

@@ -1,7 +1,9 @@
-//! Finds the checks that a run required and has no result for.
+//! Finds the *gaps* of a run: the liveness checks that it required and has no result for.
 //!
-//! The setup lists the required checks. A run may leave one out only because it does not apply, or
-//! because a check that it depends on has failed.
+//! The run's `Setup` record lists the required checks. For most, the result is a `Wait`: the run
+//! waited for a condition, such as all replicas catching up, and recorded what was still missing. A
+//! run may leave a check out only if it does not apply, or if a check that it depends on has
+//! failed.
 
 use crate::{
     migrate::InferredChecks,
@@ -24,8 +26,11 @@ pub struct Gap {
 pub(crate) struct Results {
     /// The number of regions that served after healing.
     pub(crate) served: Option<u64>,
+    /// The checks that the tester could not perform. Each counts as required.
     pub(crate) unchecked: Vec<Unchecked>,
+    /// The required checks that turned out not to apply. They are not gaps.
     pub(crate) skipped: Vec<Unchecked>,
+    /// Replaces the list of required checks in histories of earlier releases, which have none.
     inferred: InferredChecks,
 }
 
@@ -42,6 +47,7 @@ impl Results {
         waits: &[(Wait, u64)],
         abandoned: &[(u64, bool)],
     ) -> Vec<String> {
+        // A check that failed has a result, and explains why those that depend on it have none.
         let failed_waits = waits.iter().filter(|(wait, _)| wait.missing.is_some());
         let mut failed: Vec<Check> = failed_waits.map(|(wait, _)| wait.check).collect();
         if abandoned.iter().any(|(_, is_late)| *is_late) {

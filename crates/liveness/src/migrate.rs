@@ -1,4 +1,7 @@
-//! Infers which checks a history of an earlier release must have, because its setup does not say so.
+//! Infers which liveness checks a history of an earlier release must have results for.
+//!
+//! Current runs list their required checks in the `Setup` record. Earlier releases did not, but
+//! chose them by a few facts that the events show.
 
 use crate::{observation::LOSE_STORE, timing::Check};
 use histories::{
@@ -10,9 +13,12 @@ use histories::{
 #[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts of a history")]
 pub(crate) struct InferredChecks {
+    /// True if a signal ended the run early.
     is_interrupted: bool,
+    /// True if the history has a `recovery` step, which only simulations record.
     is_simulated: bool,
     has_transactions: bool,
+    /// True if a fault killed a store for good, so that PD had to replace its replicas.
     loses_store: bool,
 }
 
@@ -46,7 +52,8 @@ impl InferredChecks {
         required
     }
 
-    /// An interrupted run skipped the last probes without recording that, and also all waits if a
+    /// Returns true if an interruption explains why a check has no result. An interrupted run
+    /// skipped the final probes of the service without recording that, and also all waits if a
     /// store was lost.
     pub(crate) fn was_skipped(&self, check: Check) -> bool {
         self.is_interrupted && (check == Check::Service || self.loses_store)

@@ -1,4 +1,8 @@
 //! The cluster that a plan needs: its configuration, with the server settings that the tester adds.
+//!
+//! A *round* is one of the runs that share a long-lived cluster, so its server settings must not
+//! depend on its own workload. `Plan::traits` describes the plan's kind of run, such as concurrent
+//! clients or a search of interleavings.
 
 use crate::{
     Plan,
@@ -8,7 +12,7 @@ use crate::{
     workload::change_feed,
 };
 
-/// Even a single PD waits for up to one election interval before it serves.
+/// Shortens PD's start: even a single PD waits for up to one election interval before it serves.
 const FAST_PD_ELECTION: [&str; 2] = ["pd:tick-interval=20ms", "pd:election-interval=200ms"];
 
 /// With these, TiKV removes old versions as soon as it has a new safe point. By default it waits for
@@ -16,9 +20,10 @@ const FAST_PD_ELECTION: [&str; 2] = ["pd:tick-interval=20ms", "pd:election-inter
 const EAGER_GC: [&str; 2] = ["gc.enable-compaction-filter=false", "gc.ratio-threshold=0.9"];
 
 impl Plan {
-    /// Returns the configuration with which the cluster is started. The plan's faults decide
-    /// whether `auto` means a network proxy and a FUSE file system, and real servers get the
-    /// tester's settings.
+    /// Returns the configuration with which the cluster is started.
+    ///
+    /// Where the network proxy or the FUSE file system is set to `auto`, the plan's faults decide
+    /// whether it is used. Real servers also get the settings that the tester adds.
     pub fn started(&self) -> Config {
         let mut config = self.config.clone();
         if !config.target.is_started_here() {
@@ -86,8 +91,8 @@ impl Plan {
         settings
     }
 
-    /// Liveness bounds are computed from PD's timers, and the user's own PD settings could conflict
-    /// with shorter ones.
+    /// Returns true if PD's timers may be shortened. They stay as they are if liveness bounds may
+    /// be computed from them, or if the user has PD settings that could conflict with shorter ones.
     fn allows_fast_pd_election(&self) -> bool {
         let user_settings = self.config.target.settings();
         let configures_pd = user_settings.iter().any(|setting| setting.servers() == Servers::Pd);

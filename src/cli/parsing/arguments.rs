@@ -40,7 +40,7 @@ pub fn parse_with<T: Into<OsString>>(
     arguments: impl IntoIterator<Item = T>,
 ) -> Result<Cli, UsageError> {
     let mut arguments: Vec<OsString> = arguments.into_iter().map(Into::into).collect();
-    // The parser's errors would repeat them.
+    // Reject arguments that may hold secrets first, because clap's errors would quote them.
     private::reject_credentials(&arguments).map_err(UsageError::Rule)?;
     private::reject_assignments(&arguments).map_err(UsageError::Rule)?;
     // clap's own `help` command takes no flags.
@@ -49,6 +49,7 @@ pub fn parse_with<T: Into<OsString>>(
         arguments.pop();
     }
     let unparsed = command.clone();
+    // clap returns `--help` and `--version` as errors too. Only real errors use stderr.
     let rejected = |error: clap::Error| {
         if error.use_stderr() {
             return UsageError::of(&unparsed, &arguments, error);
@@ -56,14 +57,17 @@ pub fn parse_with<T: Into<OsString>>(
         error.exit()
     };
     let matches = command.try_get_matches_from_mut(&arguments).map_err(rejected)?;
+    // Apply our own rules: no flag that the command would ignore, and no value out of bounds.
     applicable::refuse_others(&Running::of(&command, &matches)).map_err(UsageError::of_rule)?;
     bounds::command_line(&matches).map_err(UsageError::of_rule)?;
     Cli::from_arg_matches(&matches).map_err(rejected)
 }
 
 impl UsageError {
-    /// An error quotes arguments. So if one has characters that a terminal obeys or that begin a
-    /// line, the error is that of the escaped arguments.
+    /// Classifies an error of clap, and prefers one of our own hints if any applies.
+    ///
+    /// clap's errors quote arguments. If an argument has control characters or line breaks, the
+    /// arguments are escaped and parsed again, to get an error that is safe to print.
     fn of(command: &clap::Command, arguments: &[OsString], error: clap::Error) -> Self {
         if let Some(failure) = private::forgotten_quotes(arguments, &error) {
             return Self::UnquotedCommand(failure);

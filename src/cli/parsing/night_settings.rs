@@ -1,10 +1,12 @@
-//! Parses every text of a nightly run that has flags of `test`, before the run begins.
+//! Parses the flags of `test` that a nightly run's settings contain as text, before the run begins.
 //!
 //! In: the settings and the options. Out: [`ParsedSettings`], which has a value or a rejection for
-//! each text. `campaigns` decides which rejections matter.
+//! each text. `campaigns`, which knows no flags, decides which rejections matter.
 //!
-//! A cell is parsed as a whole, because a flag on one axis can depend on, imply or conflict with a
-//! flag on another.
+//! A nightly run is either a *sweep*, the default search of real TiKV, or a *matrix*. The matrix
+//! has an *axis* for each of five flags, such as `--workload`, and a *cell* for each combination of
+//! their values. A cell is parsed as a whole, because a flag on one axis can depend on, imply or
+//! conflict with a flag on another.
 
 use super::test_flags::{self, Use, words};
 use campaigns::{
@@ -18,7 +20,7 @@ use plan::config::Config;
 use std::{collections::BTreeMap, path::Path};
 use text::shell::shell_word;
 
-/// The axes in the order in which they depend on each other.
+/// The axes, ordered so that whether a value is allowed depends on the axes before it.
 const DEPENDENCE: [&str; 5] = ["target", "workload", "profile", "client", "nemesis"];
 const TARGET_KINDS: [&str; 5] = ["embedded", "binaries", "playground", "attach", "simulated"];
 
@@ -26,10 +28,12 @@ const TARGET_KINDS: [&str; 5] = ["embedded", "binaries", "playground", "attach",
 pub fn for_run(options: &NightlyOptions) -> Result<ParsedSettings, CampaignError> {
     let settings = &options.settings;
     let mut parsed = for_tests(settings, Use::Running)?;
+    // An interrupted run of a matrix is resumed as one, even if the settings now ask for a sweep.
     if settings.sweep == Some(true) && nightly::may_resume_matrix(&options.out) {
         parse_matrix(settings, Use::Running, &mut parsed)?;
     }
     parsed.issues = settings.issue_runs().iter().map(|run| issue(settings, run)).collect();
+    // Each bug that `--fixed` declares fixed is tested with its reproducer on every target.
     for target in &mut parsed.targets {
         let Ok(TargetPlan { plan, .. }) = &target.without_faults else { continue };
         for bug in &options.fixed {
@@ -38,7 +42,8 @@ pub fn for_run(options: &NightlyOptions) -> Result<ParsedSettings, CampaignError
             }
         }
     }
-    // Parsing a release installs it.
+    // The baseline is the build with which triage compares a failure. Parsing a release installs
+    // it, so it is parsed only if it will be used.
     if options.triage && !options.dry_run {
         parsed.baseline = options.baseline.as_deref().map(baseline);
     }
@@ -104,6 +109,7 @@ fn command(
     Ok(ParsedCommand { test, own_flags, default_flags })
 }
 
+/// Parses the flags of the run that reproduces a known issue, which the user has declared.
 fn issue(settings: &NightSettings, run: &IssueRun) -> Result<ParsedCommand, Rejection> {
     let mut flags = Vec::new();
     if let Some(number) = run.target {
@@ -114,6 +120,7 @@ fn issue(settings: &NightSettings, run: &IssueRun) -> Result<ParsedCommand, Reje
     command(flags, settings, Use::Running)
 }
 
+/// Parses one target of the settings on its own, without faults.
 fn target(text: &str, used_for: Use) -> ParsedTarget {
     let with = |more_flags: &[&str]| {
         let mut flags = ["--nemesis", "none", "--target"].map(str::to_owned).to_vec();

@@ -11,7 +11,8 @@ use clap_complete::Shell;
 use run_directory::OutputKind;
 use std::{io::Write, path::Path};
 
-/// Prints the script.
+/// Prints the completion script for a shell. For Bash, fish and zsh, it also completes run
+/// directories.
 pub fn completions(args: &CompletionsArgs) -> Result<Exit, Failure> {
     let mut script = Vec::new();
     let mut offered = offered(&defaults::command());
@@ -20,7 +21,8 @@ pub fn completions(args: &CompletionsArgs) -> Result<Exit, Failure> {
     match args.shell {
         Shell::Bash => script.extend(BASH_RUNS.bytes()),
         Shell::Fish => script.extend(FISH_RUNS.bytes()),
-        // The script ends by a call of its own function, or by its registration.
+        // clap's script ends with an `if` that calls or registers its function. Insert our wrapper
+        // before that, and make the `if` use the wrapper.
         Shell::Zsh => {
             let text = String::from_utf8_lossy(&script);
             let (functions, end) = text.split_at(text.rfind("\nif [").unwrap_or(text.len()));
@@ -100,8 +102,8 @@ _jepsen-tikv_runs() {
 }
 "#;
 
-/// Mends the labels of Bash's script: `clap_complete` takes the hyphen of the program's name for
-/// one between commands, so that its labels are not those that the script looks for.
+/// Fixes the `case` labels of the Bash script. `clap_complete` treats the hyphen in `jepsen-tikv`
+/// as a separator of subcommands there, so the labels would never match.
 fn labelled(script: Vec<u8>) -> Vec<u8> {
     match String::from_utf8(script) {
         Ok(text) => text.replace("jepsen__subcmd__tikv", "jepsen__tikv").into_bytes(),

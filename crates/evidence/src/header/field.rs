@@ -10,7 +10,9 @@ use std::collections::BTreeMap;
 /// shape is not an error. It [is present](Self::is_present) and can be displayed, but has no value.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Field<T> {
+    /// The JSON as the file has it; `None` if the file lacks the field.
     stored: Option<Value>,
+    /// The typed value, which was parsed from `stored` or inferred from other fields.
     value: Option<T>,
 }
 

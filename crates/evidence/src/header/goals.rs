@@ -1,5 +1,8 @@
-//! The goals of a run, as its header stores them: everything that it was asked to test, and the
-//! evidence that will show that it did.
+//! The goals of a run, as its header stores them.
+//!
+//! A *goal* is something that the run was asked to test, such as a kind of fault, an operation or a
+//! setting. Each names the evidence that will show that it took effect, so that a run cannot pass
+//! without testing a required goal. A stored goal is an `Ask`, in the header field `requests`.
 
 use super::Header;
 use findings::{Requested, Topic};
@@ -9,14 +12,14 @@ use plan::{
 };
 use serde::{Deserialize, Serialize};
 
-/// More goals than any plan has.
+/// The most goals that are accepted from a file. No plan has this many.
 pub(crate) const GOALS_MAX: usize = 2_000;
 
-/// One thing that a run is asked to test.
+/// A goal: one thing that a run is asked to test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Ask {
-    /// Its kind.
+    /// The kind of thing to test, such as a fault or a setting.
     pub topic: Topic,
     /// Its name, which is unique within the topic.
     pub name: String,
@@ -25,7 +28,7 @@ pub struct Ask {
     pub required: bool,
     /// The evidence that shows its effect.
     pub shown_by: Evidence,
-    /// True if the servers' build lacks what it needs.
+    /// True if the servers' build lacks a feature that the goal needs, so that it cannot be tested.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacking: bool,
 }
@@ -59,7 +62,8 @@ impl Ask {
         Self { topic, name: name.into(), required: false, shown_by, lacking: false }
     }
 
-    /// Returns each fault, kind of operation, read path, bound and setting that a plan asks for.
+    /// Returns a goal for each fault, kind of operation, read path (a way to read data, such as the
+    /// coprocessor), bound and setting that a plan asks for.
     pub fn of_plan(plan: &Plan) -> Vec<Self> {
         let ask = |Goal { topic, name, required, shown_by }| {
             Self::new(topic, name, shown_by).required_if(required)
@@ -67,7 +71,8 @@ impl Ask {
         plan.goals().into_iter().map(ask).collect()
     }
 
-    /// Adds or marks a goal that the servers' build rules out. A required one stays required.
+    /// Marks a goal as untestable on the servers' build, and adds it if `goals` does not have it. A
+    /// required goal stays required.
     pub fn note_lack(goals: &mut Vec<Self>, topic: Topic, name: &str, why: String) {
         let lack = Self { lacking: true, ..Self::new(topic, name, Evidence::Nothing(why)) };
         match goals.iter_mut().find(|goal| goal.topic == topic && goal.name == name) {
@@ -82,7 +87,7 @@ impl Ask {
         Self { required, ..self }
     }
 
-    /// Returns true if a result is that of this goal.
+    /// Returns true if `result`, from a verdict, reports on this goal.
     pub fn is_answered_by(&self, result: &Requested) -> bool {
         self.topic == result.topic && self.name == result.name
     }

@@ -1,6 +1,11 @@
 //! The first line of a history: what the run is, and the evidence that it promises.
 //!
 //! The checks need nothing else of a run's plan. An imported history has an empty header.
+//!
+//! - A *promise* is a field of the history's header which declares that the run will record some
+//!   evidence. A history that lacks promised evidence is never valid.
+//! - A *goal* is something that the run was asked to test, such as a kind of fault.
+//! - An *episode* is a short, generated test case. A *search* runs many in place of a workload.
 
 mod counterexample;
 mod field;
@@ -35,7 +40,7 @@ pub struct Header {
     pub target: Field<String>,
     /// The client library.
     pub client: Field<ClientName>,
-    /// TiKV's mode for raw writes.
+    /// Whether raw writes use TiKV's atomic mode, which compare-and-swap needs.
     pub atomic: Field<AtomicMode>,
     /// The workload. A search of episodes has none.
     pub workload: Field<WorkloadName>,
@@ -65,7 +70,7 @@ pub struct Header {
     pub tolerated_drift_ppm: Field<u64>,
     /// The keys at which the regions were split before the load.
     pub split_at: Field<Vec<Text>>,
-    /// The scenario whose results the run promises.
+    /// The scenario (a scripted experiment) whose results the run promises.
     pub scenario: Field<ScenarioConfig>,
     /// The number of modes, such as a read mode, whose effect the run promises to record.
     pub modes: Field<u64>,
@@ -73,9 +78,9 @@ pub struct Header {
     pub expiry_grace_ms: Field<u64>,
     /// The keys that the run promises to count while stores are paused.
     pub paused_count: Field<CountedRange>,
-    /// What the run was asked to test. [`Self::goals`] reads it.
+    /// The run's goals. [`Self::goals`] reads them.
     pub requests: Field<Vec<Ask>>,
-    /// The operations that the direct client sent in place of the named client.
+    /// The operations that the tester's own (direct) client sent in place of `client`.
     pub sent_directly: Field<Vec<String>>,
     /// The settings of the stores that rule known bugs out.
     pub switched_off: Field<Vec<String>>,
@@ -83,7 +88,7 @@ pub struct Header {
     pub versions: Field<Vec<TestedVersion>>,
     /// What an importer skipped, in words.
     pub left_out: Field<String>,
-    /// What follows about the cluster from [`Self::target`].
+    /// The facts that are parsed from the text of [`Self::target`] when the header is read.
     #[serde(skip)]
     pub cluster: ClusterFacts,
     /// The names of all other fields. For a [`Promise`], only presence counts.
@@ -91,7 +96,7 @@ pub struct Header {
     flags: BTreeSet<String>,
 }
 
-/// What a header says about its cluster only in words.
+/// Facts about the cluster that have no stored field, and are parsed from the header's `target`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ClusterFacts {
     /// True if the tester did not start the cluster.
@@ -111,7 +116,8 @@ impl Header {
         self.flags.insert(promise.name().to_owned());
     }
 
-    /// Adds the promises of a kind of run, such as [`Promise::EPISODES`].
+    /// Adds the promises of a kind of run, such as [`Promise::EPISODES`]. They are named after the
+    /// kind's command-line flag and, if it records no operations, after its own workload.
     pub fn promise_kind(&mut self, kind: &Traits) {
         self.flags.extend(kind.flag.map(|flag| flag.replace(' ', "-")));
         if !kind.records_operations {
@@ -124,7 +130,7 @@ impl Header {
         !self.nemesis.elements().is_empty()
     }
 
-    /// Returns true for a search of raw sequences.
+    /// Returns true for a search whose episodes are sequences of raw (non-transactional) requests.
     pub fn is_of_raw_sequences(&self) -> bool {
         self.promises(Promise::EPISODES) && self.promises(Promise::RAW_SEQUENCES)
     }

@@ -1,7 +1,8 @@
 //! Converts between a [`Header`] and the JSON object that a history stores.
 //!
-//! A simulation must write the same bytes in every release, so the order of the keys is fixed. The
-//! promises are stored as `"name":true`, in two groups between the other fields.
+//! A simulation must write the same bytes in every release, so the order of the keys is fixed. A
+//! *promise*, which declares that the run will record some evidence, is stored as `"name":true`.
+//! The promises stand in two groups between the other fields. The groups only fix that order.
 
 use super::Header;
 use crate::{
@@ -23,7 +24,8 @@ const AFTER_FIRST_GROUP: &str = "tolerated-drift-ppm";
 /// The field that follows the second.
 const AFTER_SECOND_GROUP: &str = "modes";
 
-/// A promise that is in neither group follows these, so a new one needs no entry.
+/// The promises of the second group, in their stored order. A promise that is in neither group is
+/// stored after these, so a new one needs no entry.
 const SECOND_GROUP: [Promise; 9] = [
     LockRecord::PROMISE,
     DeletedRange::PROMISE,
@@ -45,7 +47,8 @@ impl Header {
                 self.store_promises(&self.first_group(), &mut fields);
             } else if name == AFTER_SECOND_GROUP {
                 self.store_promises(&SECOND_GROUP, &mut fields);
-                // A key that the map already has keeps its place.
+                // Add the promises of neither group. A key that the map already has keeps its
+                // place.
                 fields.extend(self.flags.iter().map(|flag| (flag.clone(), true.into())));
             }
             if !value.is_null() {
@@ -72,6 +75,8 @@ impl Header {
         }
     }
 
+    /// Returns the promises of the first group in their stored order. `Trace::PROMISE` belongs here
+    /// in a search of administration, and to the second group in any other run.
     fn first_group(&self) -> Vec<Promise> {
         let mut group = vec![
             Promise::CHANGE_FEED,

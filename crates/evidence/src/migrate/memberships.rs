@@ -1,9 +1,14 @@
-//! Infers the evidence of the majority check for a history without `membership` records, as release
-//! 5e5c1e61 and earlier ones wrote.
+//! Infers which stores were the voters of a region, for a history without `membership` records, as
+//! release 5e5c1e61 and earlier ones wrote.
 //!
-//! A fault's first step has PD's view of one region, without its epoch. That view counts for as long
-//! as no change was requested, and every other view in the history and the samples agrees with it.
-//! One of those views must come well afterwards, at a time when no fault kept heartbeats from PD.
+//! The *majority check* needs this: it reports requests that succeeded while a majority of their
+//! region's voters was down. To avoid false positives, only what is certain is inferred.
+//!
+//! A *view* is what PD reported about one region at one time. A fault's first event has a view, but
+//! no epoch. That membership is taken to last for as long as no change was requested, and every
+//! other view in the history and in the periodic samples of the cluster agrees with it. PD can lag,
+//! so one of those views must come well afterwards, at a time when no fault kept heartbeats from
+//! PD.
 
 use crate::{
     Header,
@@ -23,31 +28,37 @@ use std::{
     ops::Range,
 };
 
-/// A leader reports a change at once, so an undisturbed PD is not later than this.
+/// How far PD's view can lag while no fault is active. A leader reports a change at once.
 const LAG_NS: u64 = 2_000_000_000;
 /// The time that taking a sample can take, and that a change needs to reach all followers.
 const SLACK_NS: u64 = 1_000_000_000;
-/// The most views that are compared with one epoch: hours of samples.
+/// The most views that are compared with one membership. It is enough for hours of samples.
 const VIEWS_MAX: usize = 10_000;
 
 /// PD's view of a region at some time.
 #[derive(Debug, Clone)]
 enum View {
+    /// The region's voters, and its key range if the source has it. Only this view can confirm a
+    /// membership.
     Voters {
         voters: BTreeSet<StoreId>,
         bounds: Option<KeyBounds>,
     },
-    /// These two can only contradict a membership.
+    /// The voters that a liveness probe knew, which may be out of date. It can only contradict a
+    /// membership.
     Cached(BTreeSet<StoreId>),
+    /// The number of voters after a change. It can only contradict a membership.
     Count(u64),
-    /// It had learners, or regions were split or merged.
+    /// The region had learners, or regions were split or merged. It contradicts any membership.
     Changing,
 }
 
-/// The times at which at least one of some steps was in progress, in order.
+/// The time spans in which at least one of a set of nemesis steps was in progress.
 #[derive(Debug, Clone, Default)]
 struct Busy {
+    /// The number of steps that have begun and not ended.
     open: u64,
+    /// In nanoseconds and in order. A span that has not ended reaches to `u64::MAX`.
     spans: Vec<Range<u64>>,
 }
 
@@ -62,8 +73,11 @@ pub struct InferredMemberships {
     /// The stores' lease, if the events so far show it.
     pub lease_ms: Option<u64>,
     is_attached: bool,
+    /// The views of each region, by their time in nanoseconds.
     views: BTreeMap<RegionId, BTreeMap<u64, Vec<View>>>,
+    /// When a requested split, merge or change of replicas was in progress.
     changes: Busy,
+    /// When a fault was active, which may have kept heartbeats from PD.
     disturbances: Busy,
     /// The times at which each store was seen running.
     running: BTreeMap<StoreId, BTreeSet<u64>>,
@@ -82,7 +96,7 @@ impl Busy {
         }
     }
 
-    /// The start of the first span that has not ended before a time.
+    /// Returns the start of the first span that has not ended before `at_ns`, or `u64::MAX`.
     fn next_ns(&self, at_ns: u64) -> u64 {
         let next = self.spans.partition_point(|span| span.end < at_ns);
         self.spans.get(next).map_or(u64::MAX, |span| span.start)
@@ -170,9 +184,12 @@ impl InferredMemberships {
         let from_ns = reported_ns.saturating_sub(SLACK_NS);
         let change_ns = self.changes.next_ns(from_ns);
         let views = self.views.get(&members.region)?.range(from_ns..).take(VIEWS_MAX);
+        // Stop at the next requested change, or at the first view that disagrees.
         let agreeing = views.take_while(|(at_ns, views)| {
             **at_ns <= change_ns && views.iter().all(|view| view.agrees_with(members))
         });
+        // A view confirms the members only if no fault was active during the `LAG_NS` before it.
+        // Even then, it shows the region as it was up to `LAG_NS` earlier.
         let fresh = agreeing.filter(|(at_ns, views)| {
             views.iter().any(|view| matches!(view, View::Voters { .. }))
                 && self.disturbances.next_ns(at_ns.saturating_sub(LAG_NS)) >= **at_ns

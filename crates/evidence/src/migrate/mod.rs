@@ -14,6 +14,11 @@
 //!
 //! The last two need the whole history, so a check passes its events to them. A detail that was
 //! simply not recorded needs no conversion: its field is optional.
+//!
+//! A *goal* is something that a run was asked to test. The *audit* compares PD's metadata with the
+//! stores at the end of a run. An *observer* gathers evidence alongside the clients. An *episode*
+//! is a short, generated test case within a run, which can be replayed on its own. A *read path* is
+//! a way to read data, such as the coprocessor.
 
 mod memberships;
 mod read_paths;
@@ -38,7 +43,7 @@ use plan::options::Evidence;
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// Fills in what a header says only indirectly.
+/// Fills in the goals, if the header has none, and the facts that its `target` gives only as text.
 pub(crate) fn header(header: &mut Header) {
     if !header.requests.is_present() {
         header.requests = Field::inferred(goals_of_faults(header));
@@ -103,8 +108,8 @@ fn time_in_sentence(sentence: &str) -> Option<u64> {
     Some((seconds.parse::<f64>().ok()? * 1e9) as u64)
 }
 
-/// An episode whose region change never happened was counted as abandoned, which is normally
-/// harmless. It is a gap in the evidence.
+/// Earlier releases counted an episode whose region change never happened as abandoned, which is
+/// normally harmless. But such an episode is a gap in the evidence, so this marks it as unchecked.
 fn with_unchecked_episodes(totals: &Value) -> Option<Value> {
     let reason = totals["abandoned-because"].as_str()?;
     if !reason.starts_with("PD did not change the region") {

@@ -1,6 +1,7 @@
-//! How a run ended: in time or early, and with a healthy cluster or not.
+//! The records of how a run ended: on time or early, and with a healthy cluster or not.
 //!
-//! Each of these events is significant even without its details, so most accept any value.
+//! The presence of each matters even without its details, so most of them decode from any JSON
+//! value instead of making the history malformed.
 
 use crate::{Promise, Record, quoted};
 use findings::Finding;
@@ -12,10 +13,11 @@ use serde::{Deserialize, Serialize, de::Error};
 use serde_json::{Value, json};
 use std::{fmt, time::Duration};
 
-/// The number of paused processes that are read: more than a test cluster has.
+/// The most names of paused processes that are read from a file. No test cluster has this many.
 const PAUSED_MAX: usize = 50;
 
-/// The last record of a history. A history that promises it and lacks it was cut off.
+/// The last record of a history. If the header announces it (`records-end`) and it is missing, the
+/// history was truncated.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub struct RunEnded;
 
@@ -77,20 +79,22 @@ pub(super) fn reason(value: &Value) -> String {
     quoted(value["reason"].as_str().unwrap_or_default())
 }
 
-/// The clients and faults stopped before their time. Serde gives its form in `verdict.json`.
+/// The clients and faults stopped before the planned time.
+///
+/// The derived serde form is that of `verdict.json`. A history has the form of `encode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct EndedEarly {
     /// The time that clients and faults worked, in milliseconds.
     pub after_ms: u64,
-    /// The planned working time in milliseconds; none if the run ends by itself.
+    /// The planned duration in milliseconds; `None` for a run without one, such as a scenario.
     pub of_ms: Option<u64>,
     /// The reason.
     pub why: EarlyEnd,
 }
 
 impl EndedEarly {
-    /// A run that ends now.
+    /// Returns the record of a run that ends now, after it has worked for `after`.
     pub fn now(after: Duration, of_ms: Option<u64>, why: EarlyEnd) -> Self {
         Self { after_ms: after.as_millis() as u64, of_ms, why }
     }
@@ -126,7 +130,8 @@ impl Record for EndedEarly {
 impl fmt::Display for EndedEarly {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let after_s = self.after_ms as f64 / 1e3;
-        // Episodes finish their shrinking after the time is over.
+        // A search may still be shrinking a failed test case after the planned time. That time is
+        // then left out, to avoid "40 of 30 s".
         match self.of_ms.filter(|of_ms| *of_ms >= self.after_ms) {
             Some(of_ms) => write!(f, "ended early: {after_s:.0} of {:.0} s", of_ms as f64 / 1e3)?,
             None => write!(f, "ended early, after {after_s:.0} s")?,

@@ -1,11 +1,12 @@
 //! The result of counting a run's keys.
 //!
-//! It has no events of its own. The scans that count are operations, from which the checks derive it
-//! again.
+//! After healing, a raw workload counts its keys, puts one more, and counts again, to detect lost
+//! keys. The result has no events of its own: the scans that count are ordinary operations of the
+//! history, and the checks derive it from them.
 
 use serde::{Deserialize, Serialize};
 
-/// The two counts of a run, as far as they were completed.
+/// The two counts of a run. A count that did not finish is `None`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct KeyCounts {

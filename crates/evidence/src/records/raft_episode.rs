@@ -1,6 +1,8 @@
-//! The beginning of an episode of Raft faults.
+//! The record that marks the beginning of an episode of Raft faults.
 //!
-//! Anomalies are found only after the run. These records show which steps preceded one.
+//! Such an *episode* is a short, generated list of steps on one key range, which interfere with its
+//! Raft messages or change its regions. Anomalies are found only after the run, so these records
+//! are needed to show which steps preceded one.
 
 use crate::Record;
 use histories::jsonl::Text;

@@ -1,6 +1,11 @@
 //! The records of a search of episodes: each finding with its trace, and the totals at the end.
 //!
-//! The crate `episodes` defines their contents. The checks evaluate each trace again.
+//! An *episode* is a short, generated test case within a run, which can be replayed on its own. A
+//! *search* runs many, and a *trace* is what happened in one. An episode is an interleaving of
+//! transactions (`Finding`), a sequence of raw requests (`RawFinding`) or a sequence of
+//! administrative commands (`AdminFinding`).
+//!
+//! The crate `episodes` defines the records' contents. The checks evaluate each trace again.
 
 use crate::Record;
 use episodes::{
@@ -44,7 +49,8 @@ impl Record for AdminFinding {
     const NAME: &str = "admin-failed";
 }
 
-/// A concurrent run also records one, if it changes the cluster's settings during its faults.
+/// The trace of administrative commands. A run with an ordinary workload also records one, if it
+/// changes the cluster's settings during its faults.
 impl Record for Trace {
     const NAME: &str = "admin";
 }

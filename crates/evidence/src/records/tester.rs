@@ -18,7 +18,8 @@ impl Record for Suspension {
 }
 
 impl Suspension {
-    /// Reads either of its events. A measurement needs it at the first, before any time is counted.
+    /// Reads the record from either of its two events. Measurements need it at the `invoke` event
+    /// already, so that they never count the suspended time.
     pub fn of_step(step: &FaultEvent) -> Option<Self> {
         if Self::is_step(step) { Self::decode(step.value()).ok() } else { None }
     }

@@ -1,5 +1,6 @@
-//! The records of a transactional workload. The crate `transactions` defines the contents of those
-//! that the client fills in.
+//! The records of a transactional workload: waits for locks, range deletes, and the options used.
+//!
+//! The client fills in the first two, so their types are in the lower crate `transactions`.
 
 use crate::Record;
 use serde::{Deserialize, Serialize};

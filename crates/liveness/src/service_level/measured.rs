@@ -1,19 +1,23 @@
-//! The service around a fault, as `verdict.json` stores it.
+//! The throughput and latency that the clients saw around a fault, as `verdict.json` stores them.
+//!
+//! *Service* means those two measures. It is *back* once it is within its bound again, and a
+//! *relapse* is a later dip below that level.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use text::words::{counted, seconds};
 
-/// The service in some time.
+/// The throughput and latency in one period of a run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Level {
-    /// The length of that time.
+    /// The length of the period.
     pub length_ms: u64,
     /// The successful operations in it.
     pub successes: u64,
-    /// The 99th percentile of latency, from when requests were due; 0 if none was.
+    /// The 99th percentile of latency, measured from when each request was due to be sent; 0 if no
+    /// request was due.
     pub p99_us: u64,
 }
 
@@ -24,7 +28,8 @@ impl Level {
     }
 }
 
-/// The service met its goal for a whole window after a fault's start, and then missed it.
+/// The service met its bound for a whole window of measurement after a fault's start, and then
+/// missed it again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Relapses {
@@ -71,6 +76,6 @@ pub struct FaultService {
     /// The same for p99.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub p99_relapses: Option<Relapses>,
-    /// Each store's peak of resident memory before, during and after it.
+    /// By store ID, the peak resident memory before, during and after the fault; `None` if unknown.
     pub memory_mib: BTreeMap<u64, [Option<u64>; 3]>,
 }

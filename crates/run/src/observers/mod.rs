@@ -1,7 +1,13 @@
 //! The observers of a real run's workload. They gather evidence, and decide nothing.
 //!
-//! Most watch while the clients work. `replica_comparison`, `mvcc_dump` and `audit` examine the
-//! cluster after the faults. A simulation shares `liveness` and `memberships`.
+//! An *observer* is a task besides the workload's clients, which writes records into the history.
+//! Most watch while the clients work. `replica_comparison`, `mvcc_dump` and `audit` (which compares
+//! PD's metadata with the stores) examine the cluster after the faults.
+//!
+//! A *promise* is a field of the history's header which declares that the run will record some
+//! evidence. A history that lacks promised evidence is never valid. A simulation shares `promises`,
+//! `liveness` and `memberships`, but never calls `Observers::begin`, so the condition of a new
+//! promise must exclude simulations.
 //!
 //! To add one, implement the steps of [`Observer`] that it needs, and list it twice in this file: in
 //! [`promises`] with the runs that need its evidence, and in [`Observers::begin`].
@@ -47,12 +53,14 @@ use transactions::{
     evidence::{DeletedRange, LockRecord},
 };
 
+/// The pause before the one retry of the request for the stores' lease.
 const ASKED_AGAIN_AFTER: Duration = Duration::from_millis(500);
 
 /// Returns the evidence that the observers record in a run of this plan on these builds. The
 /// history's header promises it, so the run is not valid if an observer fails silently.
 pub(crate) fn promises(plan: &Plan, builds: &[ServerBuild]) -> Vec<Promise> {
-    // Episodes have their own clients, and their subscriptions are checked with their traces.
+    // A search of episodes (short, generated test cases) runs no workload. It has its own clients,
+    // and checks its change feed subscriptions with each episode's trace.
     let runs_workload = plan.traits().runs_workload();
     let options = transaction_features::options(plan, builds);
     let all = [
@@ -75,14 +83,18 @@ pub(crate) fn promises(plan: &Plan, builds: &[ServerBuild]) -> Vec<Promise> {
 /// The observers of one run.
 #[derive(Default)]
 pub(crate) struct Observers<'a> {
+    /// In the order in which each step calls them.
     all: Vec<Box<dyn Observer<'a> + 'a>>,
+    /// The liveness monitor; `None` if the run does not check liveness.
     monitor: Option<Arc<Monitor<'a, UnderTest>>>,
+    /// Records the regions' voters for the majority check; `None` if the plan does not need that.
     pub memberships: Option<Arc<Memberships>>,
+    /// The receivers of the run's events, such as live views. They cannot change the run.
     listeners: Listeners,
 }
 
 impl<'a> Observers<'a> {
-    /// Begins those that the plan and the target have.
+    /// Starts the observers that apply to the session's plan and target.
     pub async fn begin(session: &'a Session<'a>) -> Result<Self, RunError> {
         // The servers' counters are read before anything else makes them work.
         let inspection = inspection::Inspection::begin(session).await;
@@ -113,8 +125,9 @@ impl<'a> Observers<'a> {
         } else {
             None
         };
-        // Every later step has this order. Locks must expire by themselves before the feed resolves
-        // them, and replicas are compared after the last write and before the audit removes one.
+        // Every later step calls the observers in this order. Locks must expire by themselves
+        // before the change feed's observer resolves them. Replicas are compared (`inspection`)
+        // after the last write, and before the audit removes one.
         Ok(Self { all: Vec::new(), monitor, memberships: memberships.clone(), listeners }
             .with(memberships)
             .with(Some(samples))
@@ -155,7 +168,8 @@ impl<'a> Observers<'a> {
         Ok(clients)
     }
 
-    /// Observes `work`, which also returns whether the cluster is healthy in the end.
+    /// Runs `work` alongside the observers' background tasks, and then calls their steps `settled`
+    /// and `stop`. `work` returns its result, and whether the cluster is healthy in the end.
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
     pub async fn follow<T>(&self, work: Step<'_, (T, bool)>) -> Result<T, RunError> {
         let background = join_all(self.all.iter().map(|observer| observer.background()));
@@ -175,7 +189,8 @@ impl<'a> Observers<'a> {
         }
     }
 
-    /// Returns the reason once it is clear that the run can test none of its bounds.
+    /// Waits until just before the first fault. Returns a reason to give up if the service measured
+    /// until then (the baseline) lets the run test none of its bounds.
     pub async fn futile(&self, plan: &Plan) -> Option<String> {
         self.monitor()?.useless_baseline(plan).await
     }
@@ -194,8 +209,8 @@ impl<'a> Observers<'a> {
     }
 }
 
-/// Returns the stores' longest lease. Without it no read of the whole run is checked for a
-/// majority, so a failed request is repeated once.
+/// Returns the stores' longest leader lease. Without it the majority check must ignore every read
+/// of the run, so a failed request is repeated once.
 async fn lease_ms(session: &Session<'_>) -> Option<u64> {
     let cluster = &session.stage.cluster;
     let ask = || async {

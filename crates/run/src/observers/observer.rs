@@ -1,6 +1,8 @@
 //! The trait [`Observer`]: the steps of a run at which evidence can be gathered.
 //!
-//! An observer stores its evidence with `Recording::note`, as a record of the crate `evidence`.
+//! An *observer* is a task besides the workload's clients, which gathers evidence for the checks.
+//! It stores that with `Recording::note`, as a record of the crate `evidence`. The *load* is the
+//! initial write of the workload's keys, before any fault.
 
 use crate::RunError;
 use futures::{
@@ -15,25 +17,29 @@ pub(super) type Step<'a, T = ()> = BoxFuture<'a, Result<T, RunError>>;
 /// Runs alongside the workload's clients.
 pub(super) type Client<'a> = BoxFuture<'a, ()>;
 
-/// The steps of an observer, in their order. After an error or a second signal it is only dropped,
-/// which must end its tasks.
+/// The steps of an observer, in their order. Each does nothing by default.
+///
+/// After an error or a second Ctrl-C, the remaining steps are skipped and the observer is dropped.
+/// Dropping it must therefore end its tasks.
 pub(super) trait Observer<'a>: Send + Sync {
-    /// Runs from before the load until all observers have settled.
+    /// Runs from before the load until `settled` has returned for all observers.
     fn background(&self) -> BoxFuture<'_, Infallible> {
         pending().boxed()
     }
 
-    /// Before the load, prepares a client that runs until the signal.
+    /// Called before the load. Prepares a client of the observer's own, which runs alongside the
+    /// workload's until `stop` becomes true.
     fn client(&self, _stop: watch::Receiver<bool>) -> Step<'a, Option<Client<'a>>> {
         ok(None).boxed()
     }
 
-    /// The faults are healed, and the final reads are over.
+    /// Called once the faults are healed and the final reads are over. `is_healthy` tells whether
+    /// the cluster has recovered.
     fn settled(&self, _is_healthy: bool) -> BoxFuture<'_, ()> {
         ready(()).boxed()
     }
 
-    /// The background work is no longer polled, and is dropped next.
+    /// Called when the future of `background` is no longer polled, just before it is dropped.
     fn stop(&self) {}
 
     /// What it changed in the cluster and could not undo, in sentences.
@@ -41,7 +47,7 @@ pub(super) trait Observer<'a>: Send + Sync {
         Vec::new()
     }
 
-    /// Completes its evidence.
+    /// Called last, to record any remaining evidence.
     fn finish(self: Box<Self>) -> Step<'a> {
         ok(()).boxed()
     }

@@ -5,11 +5,12 @@ use client::direct::ReplicaScan;
 use histories::Key;
 use targets::under_test::UnderTest;
 
-/// The intended size of a page, and its largest number of keys.
+/// The intended size of a page's values.
 const PAGE_BYTES: usize = 4 << 20;
+/// The most keys in a page, however small the values are.
 const PAGE_KEYS_MAX: usize = 1024;
 
-/// Returns the function that gives the request for the page that begins at a key.
+/// Returns a function from a page's first key to the request for that page. No page passes `end`.
 pub(crate) fn scans(
     stage: &Stage<'_, UnderTest>,
     end: Key,

@@ -1,4 +1,6 @@
 //! [`Cluster`]: what a fitted plan runs on, whether real processes or a simulation.
+//!
+//! A *fitted* plan has been adjusted to the timers and builds of its cluster: see `fitting`.
 
 use super::{FittedPlan, Runner, real_run};
 use crate::{
@@ -18,7 +20,8 @@ pub struct Cluster(ClusterKind);
 
 enum ClusterKind {
     Real(Box<RealCluster>),
-    /// It exists only while the history is recorded.
+    /// A simulated cluster exists only while the history is recorded, so this holds just the means
+    /// to interrupt it.
     Simulated(Interrupt),
 }
 
@@ -70,6 +73,8 @@ impl RealCluster {
         let _context = runner.runtime.enter();
         let recording = Box::pin(real_run::record(&runner, plan, Arc::clone(&target), workload));
         let unhealed = runner.block_on(Urgency::Now, recording).flatten();
+        // Collect the exits before terminating the cluster, and return an error of the recording
+        // only afterwards, so that a failed run leaves no servers behind.
         let mut troubles: Vec<String> =
             target.newly_ended().iter().map(ToString::to_string).collect();
         if lifetime == Lifetime::OneRun {

@@ -1,8 +1,11 @@
 //! Fits a drawn plan to its running cluster, and stores the result in `plan.json`.
 //!
-//! A drawn plan leaves open what only the servers can tell: the stores' ids, the fault lengths that
-//! follow from their timers, and the faults and requests that their build cannot take. This file
-//! asks the servers, and [`preflight::fit`] decides.
+//! A *drawn* plan is generated from the flags and the seed. It leaves open what only the servers
+//! can tell: the stores' ids, the fault lengths that follow from their timers, and the faults and
+//! requests that their build does not support. *Fitting* settles these. This file asks the servers
+//! (the *survey*), and [`preflight::fit`] decides.
+//!
+//! A long run is divided into *parts*, which are consecutive runs on one cluster.
 
 use super::{Purpose, Runner};
 use crate::{
@@ -34,7 +37,9 @@ pub struct FittedPlan {
 /// Where the lengths of a plan's faults come from.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum FaultLengths {
+    /// They are computed from the timers that the servers report, such as the election timeout.
     ServersTimers,
+    /// They stay as the plan has them. A part inherits lengths that were fitted for the whole run.
     AsDrawn,
 }
 
@@ -54,7 +59,7 @@ impl FittedPlan {
         &self.directory
     }
 
-    /// The plan as it was asked for, with what the fitting has left out.
+    /// The plan before fitting. It still has the faults and requests that fitting removed.
     pub(super) fn drawn(&self) -> &Plan {
         &self.drawn
     }
@@ -93,6 +98,7 @@ impl Runner {
         Ok((FittedPlan { drawn: drawn.clone(), fitted, directory: directory.clone() }, workload))
     }
 
+    /// Returns the plan's workload, with its keys confined to those that this run may use.
     fn workload(&self, drawn: &Plan, target: &UnderTest) -> Workload {
         let mut confined = drawn.clone();
         target.confine(&mut confined.config);
@@ -108,11 +114,13 @@ impl Runner {
         lengths: FaultLengths,
     ) -> Result<Plan, RunError> {
         let mut plan = drawn.clone();
+        // Set the cluster up for the plan: failpoints, and settings that name a store by its id.
         target.require_failpoints(&plan).await?;
         if plan.awaits_store_ids() {
             plan.set_store_ids(target.store_ids().await)?;
             target.reconfigure_stores(plan.started(), drawn.started()).await?;
         }
+        // A *lie* is a deliberate misbehaviour, injected by a proxy between clients and cluster.
         if let Some(lie) = plan.config.workload.lie {
             target.begin_lies(lie, plan.config.seed).await?;
         }
@@ -120,6 +128,8 @@ impl Runner {
             survey = self.survey(drawn, target, lengths) => survey?,
             () = self.interrupt.at_least(Urgency::Early) => return Err(RunError::Interrupted),
         };
+        // Fit the plan, and print what changed. A replay has no flags, so its messages use the
+        // plan's terms.
         let fitted = preflight::fit(plan, &survey)?;
         for line in &fitted.lines {
             if drawn.execution.source == PlanSource::Replay {

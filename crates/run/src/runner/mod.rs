@@ -6,8 +6,12 @@
 //!          Cluster::simulated ───┘
 //! ```
 //!
-//! Every wait on the target is bounded. A first signal ends only the clients and faults. A second
-//! one cancels the current step, which leaves the history without its end, so that it is never valid.
+//! A *fitted* plan has been adjusted to the timers and builds of its running cluster. The *target*
+//! is the system under test.
+//!
+//! Every wait on the target is bounded. A first signal (`Urgency::Early`), such as Ctrl-C, ends
+//! only the clients and faults. A second one (`Urgency::Now`) cancels the current step, which
+//! leaves the history without its last record, so that it is never valid.
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
@@ -45,9 +49,10 @@ pub struct Runner {
     progress: Progress,
     /// What its runs are for.
     pub purpose: Purpose,
-    /// Supplies the listeners of each run.
+    /// Supplies the listeners of each run, such as live views. By default there are none.
     pub audience: Arc<dyn Audience>,
-    /// The size of the history's compressed segments; 0 = one plain file, `None` = the default.
+    /// The size in MiB at which a segment of the history is compressed and the next one begun. 0
+    /// writes one plain file, and `None` means `HISTORY_SEGMENT_MIB`.
     pub history_segment_mib: Option<u64>,
 }
 
@@ -56,8 +61,8 @@ pub struct Runner {
 pub enum Purpose {
     /// A history to check.
     Test,
-    /// The same, for one part of a long run. It keeps the fault lengths of the whole run, and uses
-    /// only its own keys.
+    /// A history to check, for one of the consecutive runs (*parts*) into which a long run is
+    /// divided. It keeps the fault lengths of the whole run, and uses only its own keys.
     Part,
     /// A measurement of the throughput that recording costs.
     RecordingCost,
@@ -112,7 +117,8 @@ impl Runner {
         self.progress.phase(plan.config.target.beginning(), None);
         let config = plan.started();
         let mut target = self.block_on(Urgency::Early, UnderTest::start(&config, home))??;
-        // Each part draws its own faults, so the plan of a long run does not list them.
+        // If the run changes only its own keys, nothing else has to be restored afterwards. The
+        // plan of a long run cannot show that, because each part draws its own faults.
         if !plan.is_destructive() && self.purpose != Purpose::Part {
             target.change_keys_only()?;
         }

@@ -1,5 +1,8 @@
-//! The steps of a run on real processes: prepare the cluster, and record what the driver of the
-//! plan's kind does.
+//! The steps of a run on real processes: prepare the cluster, and record the history.
+//!
+//! Each kind of run, such as concurrent clients or a search of interleavings, has a *driver* in
+//! `kinds` that does the work. A `Stage` holds the plan, the workload and the cluster. A `Session`
+//! adds what the driver needs while the history is recorded.
 
 use super::{FittedPlan, Purpose, Runner, lacks, recording_cost, victims};
 use crate::{
@@ -28,7 +31,8 @@ pub(super) async fn record(
     workload: Workload,
 ) -> Result<Vec<String>, RunError> {
     let plan_hash = plan::hash(&fitted.plan().to_json()?);
-    // The stored plan keeps the user's prefix, so that a replay claims keys of its own.
+    // On a shared cluster, a run claims its own range below the user's key prefix. Only this copy
+    // gets that range. The stored plan keeps the user's prefix, so that a replay claims another.
     let mut confined = fitted.plan().clone();
     target.confine(&mut confined.config);
     let stage = Stage {
@@ -62,7 +66,8 @@ async fn prepare(
     Ok(())
 }
 
-/// Records what the driver of the plan's kind does.
+/// Runs the driver of the plan's kind, and records its history. Returns the faults that could not
+/// be healed, in sentences.
 async fn drive(
     runner: &Runner,
     directory: &RunDirectory,
@@ -70,9 +75,11 @@ async fn drive(
 ) -> Result<Vec<String>, RunError> {
     let plan = stage.plan;
     let history = directory.history();
+    // With `--fail-fast`, the recorder also sends each event to checks that run meanwhile.
     let checks_early = plan.execution.fail_fast && plan.traits().runs_workload();
     let (listener, events) = checks_early.then(mpsc::channel).unzip();
     let options = RecorderOptions { segment_bytes_max: segment_bytes_max(runner), listener };
+    // `Stage::record` calls this once the history is open.
     let work = async |workers: &Workers, recorder: &Recorder| {
         if runner.purpose == Purpose::RecordingCost {
             return Ok(recording_cost::measure(workers).await);
@@ -99,6 +106,7 @@ async fn drive(
         session.note_ended();
         Ok(unhealed)
     };
+    // The first and last branches never finish. They only run for as long as the recording does.
     tokio::select! {
         biased;
         never = acknowledge_interrupt(runner) => match never {},

@@ -1,4 +1,9 @@
 //! Fills in the header of a history: what the run is, and the evidence that it promises.
+//!
+//! - A *promise* is a field of the history's header which declares that the run will record some
+//!   evidence. A history that lacks promised evidence is never valid.
+//! - A *goal* is something that the run was asked to test, such as a kind of fault.
+//! - A *mode* is a way to send requests, such as a read mode, whose effect the clients count.
 
 use super::{ClusterUnderTest, Stage};
 use crate::workers::expiry::EXPIRY_GRACE;
@@ -38,7 +43,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         header.requests = unless_empty(goals(plan, self.cluster.build_lacks()));
         header.switched_off = unless_empty(known_bugs::switched_off(config));
         header.versions = unless_empty(self.tested_versions());
-        // Episodes have their own keys, clients and final reads.
+        // A search of episodes (short, generated test cases) has its own keys, clients and final
+        // reads, so the workload's settings do not describe it.
         if plan.traits().runs_workload() {
             self.describe_workload(&mut header);
         }
@@ -47,6 +53,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         header
     }
 
+    /// Describes the cluster for people. `evidence::migrate` also parses this text for a leading
+    /// `attached` and for `1 replica`, so those words must stay.
     fn target_in_words(&self) -> String {
         let config = &self.plan.config;
         let shape = &config.cluster;
@@ -115,6 +123,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
                 header.promise(promise);
             }
         }
+        // These promises carry a value that their checks need, so they are typed fields.
         if modes > 0 {
             header.modes = (modes as u64).into();
         }
@@ -153,7 +162,7 @@ fn split_keys(plan: &Plan) -> Vec<Text> {
     }
 }
 
-/// Returns the goals of a plan on a build with these lacks.
+/// Returns the goals of a plan, and marks those that need a feature which the servers' build lacks.
 fn goals(plan: &Plan, lacks: Vec<Lack>) -> Vec<Ask> {
     let mut goals = Ask::of_plan(plan);
     for Lack { subject, why } in lacks {

@@ -1,4 +1,5 @@
-//! The arguments of the commands that draw or run one plan.
+//! The arguments of the commands that generate or run one plan: a run's settings and fault
+//! schedule.
 
 pub mod monitor;
 pub mod plan;

@@ -1,4 +1,7 @@
-//! The Prometheus metrics of a monitor, which outlast its parts.
+//! The Prometheus metrics of the command `monitor`.
+//!
+//! `monitor` checks a cluster in consecutive short runs, called *parts*. The metrics and their
+//! endpoint belong to the command, so that counters continue from one part to the next.
 
 use super::state::MonitorFolder;
 use crate::{
@@ -9,14 +12,14 @@ use run::recording::audience::{Audience, Joining, Running};
 use std::{net::SocketAddr, sync::Arc};
 use tokio::runtime::{Builder, Runtime};
 
-/// The result under which the parts that could not run are counted.
+/// The label that counts the parts which could not run, and so have no verdict.
 pub(super) const FAILED: &str = "failed";
 
 pub(super) struct MonitorMetrics {
     metrics: Arc<TesterMetrics>,
     /// The metrics are served until this is dropped.
     _endpoint: Option<Endpoint>,
-    /// It serves the metrics, also between parts.
+    /// The runtime of the endpoint, which keeps serving between parts.
     pub runtime: Runtime,
 }
 
@@ -50,6 +53,7 @@ impl MonitorMetrics {
     }
 }
 
+/// An `Audience` supplies the listeners to a run's events. This one supplies only the metrics.
 struct OnlyMetrics(Arc<TesterMetrics>);
 
 impl Audience for OnlyMetrics {
