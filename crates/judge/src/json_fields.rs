@@ -15,7 +15,23 @@ use std::{
     marker::PhantomData,
 };
 
-/// Declares a struct that implements [`JsonFields`]. Each field is `name: Type => storage`.
+/// Declares a struct that implements [`JsonFields`]. Each field is `name: Type => storage`:
+///
+/// ```text
+/// json_fields! {
+///     #[derive(Default)]
+///     pub struct Example {
+///         pub target: String => Required("target"),
+///         pub notes: Vec<String> => Optional("notes"),
+///         pub import: ImportNotes => Inline,
+///         pub scratch: u64 => Unstored,
+///     }
+/// }
+/// ```
+///
+/// With no notes, this is stored as `{"target": "tikv", "lacks-times": true}`, where `lacks-times`
+/// is a field of `ImportNotes`. The outermost struct implements serde's traits by calling this
+/// module's `serialize` and `deserialize`.
 macro_rules! json_fields {
     (
         $(#[$attribute:meta])*
@@ -41,6 +57,8 @@ macro_rules! json_fields {
                 map: &mut M,
             ) -> Result<bool, M::Error> {
                 use $crate::json_fields::Storage;
+                // Expands to `a.read(..)? || b.read(..)? || ...`, so the first field that owns the
+                // key reads the value.
                 Ok($($storage.read(&mut self.$field, key, map)?)||+)
             }
 
@@ -58,8 +76,8 @@ pub(crate) trait JsonFields: Default {
     /// Writes the entries in the order of their declaration.
     fn write<M: SerializeMap>(&self, map: &mut M) -> Result<(), M::Error>;
 
-    /// Reads the value of the key that `map` has just returned. Returns false, and reads nothing, if
-    /// no field has that key.
+    /// Reads the value of the key that `map` has just returned. Returns false, and reads nothing,
+    /// if no field has that key.
     fn read<'de, M: MapAccess<'de>>(&mut self, key: &str, map: &mut M) -> Result<bool, M::Error>;
 
     /// The keys that the object must have.

@@ -1,7 +1,8 @@
 //! [`Report`]: what a check or a measurement adds to a verdict besides findings.
 //!
-//! A run with `--rotate-keys` is checked in parts, and most parts are then deleted. Whatever a
-//! report's `merge` leaves out is therefore lost.
+//! A *long run* (`--rotate-keys`) is a sequence of *parts*. Each part has its own keys, history and
+//! clock, and is checked separately. The parts' reports are merged into one verdict, and most parts
+//! are then deleted. Whatever a report's `merge` leaves out is therefore lost.
 
 /// The number of exits, warnings or repeated findings that a long run keeps.
 pub(crate) const CASES_MAX: usize = 100;
@@ -32,7 +33,8 @@ pub(crate) struct RunPart {
 }
 
 impl RunPart {
-    /// Names this part in front of a sentence whose times are on the part's own clock.
+    /// Prefixes a sentence with `part N: `, because the times in it count from the start of this
+    /// part.
     pub fn label(&self, sentence: &str) -> String {
         format!("part {}: {sentence}", self.number)
     }

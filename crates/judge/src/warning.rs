@@ -3,25 +3,26 @@
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// One kind of doubt, with its cases and what to do about it.
+/// One kind of warning, with all its cases in a run and advice for the user.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Warning {
     /// The check that gave it.
     pub check: String,
-    /// Its kind. A run has one warning of each.
+    /// Its kind, such as `no failover`. A run has one warning for each pair of `check` and `name`.
     pub name: String,
     /// What was seen, with the first request, key, region or store.
     pub sentence: String,
-    /// Further cases.
+    /// One sentence for each case after the first.
     pub further: Vec<String>,
     /// What to do.
     pub advice: String,
 }
 
 impl Warning {
-    /// The check of the warnings about failover and evicted stores.
+    /// The value of `check` in warnings about untested failover and evicted stores.
     pub const LIVENESS: &str = "liveness";
+    /// The value of `check` in the warning that the tester itself was suspended.
     pub(crate) const SUSPENSIONS: &str = "suspensions";
 
     /// A warning with one case.
@@ -53,7 +54,8 @@ impl Warning {
     }
 }
 
-/// A sentence about the run itself needs no name in front of it.
+/// Prints `name: sentence` for a possible bug of a server. A warning about the limits of the run
+/// itself is clear without its name.
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_suspicious() {

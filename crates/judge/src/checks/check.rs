@@ -1,7 +1,11 @@
-//! [`Check`]: the interface of every check, and the findings that many of them return.
+//! [`Check`]: the interface of every check, and constructors of the findings that many return.
 //!
-//! A check cannot change the verdict. It returns an [`Outcome`]: findings, what it covered, and its
-//! own report. `pipeline::conclusion` puts those together.
+//! A check reads a history's events, and then returns an [`Outcome`]: its *findings* (the problems
+//! that it saw), counts of what it covered, and its own report. It cannot change the verdict.
+//! `pipeline::conclusion` builds that from the outcomes of all checks.
+//!
+//! A history's header *promises* the evidence that the run will record. A check whose evidence was
+//! promised is *obliged* to see some, so that a run cannot pass by recording nothing.
 
 use super::{claim::Claim, facts::Facts};
 use crate::{reading::EventReader, report::Report, warning::Warning};
@@ -10,7 +14,8 @@ use findings::{Finding, Kind, Requested};
 use histories::{Attempt, EventRef};
 use std::collections::BTreeMap;
 
-/// Faults can fail fewer attempts in a row, so only then a run without a success is too short.
+/// The number of attempts without a success from which something is reported as never working.
+/// Faults alone can make fewer attempts fail in a row, so the run then counts as too short.
 pub(crate) const FRUITLESS_ATTEMPTS: u64 = 30;
 
 /// One check of one history. `checks/mod.rs` lists them.
@@ -21,42 +26,49 @@ pub(crate) trait Check: EventReader + Sized + 'static {
     /// Its name in `verdict.json`.
     fn name(&self) -> &'static str;
 
-    /// The evidence that a run with this header had to record, as a noun phrase. `None` if it
-    /// promised none.
+    /// Names the evidence that the header promises to this check, or returns `None` if it promises
+    /// none. The name is a noun phrase that completes "the history lacks ...".
     fn obliged(&self, header: &Header) -> Option<&'static str>;
 
-    /// Returns true if its evidence comes from a run that starts a crashed store again, and goes on.
+    /// Returns true if this check's evidence shows a kind of run that restarts a crashed store and
+    /// continues. A crash then excuses an outage only for a limited time.
     fn restarts_stores(&self) -> bool {
         false
     }
 
-    /// Returns its state for `--fail-fast`, with only those failures that no later event can undo.
-    /// `None` if it always needs the end of the run.
+    /// Returns the check's state in the middle of a run, for `--fail-fast`. It must yield only
+    /// failures that no later event can undo. `None` means that the check needs the whole history.
     fn so_far(&mut self) -> Option<SoFar<Self>> {
         None
     }
 
-    /// Returns its result.
+    /// Returns the result after the last event. `facts` has the run's measurements, and the results
+    /// of the checks that are listed earlier.
     fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report>;
 }
 
-/// A check of the beginning of a history.
+/// The state of a check that has read only the beginning of a history.
 pub(crate) enum SoFar<C> {
     /// A copy of the check, to be finished now.
     Copy(C),
-    /// What it has found.
+    /// The findings until now, from a check that does not copy itself.
     Findings(Vec<Finding>),
 }
 
 /// The result of one check.
 #[derive(Default)]
 pub(crate) struct Outcome<R = ()> {
+    /// The findings that have no premises.
     pub findings: Vec<Finding>,
-    /// The findings that have premises. They come before the others.
+    /// The findings that count in full only if their premises hold, such as a healthy cluster. They
+    /// enter the verdict before `findings`.
     pub claims: Vec<Claim>,
+    /// Suspicious observations that do not change the run's result.
     pub warnings: Vec<Warning>,
+    /// The number of things checked, by kind, such as `timestamps`.
     pub covered: BTreeMap<String, u64>,
-    /// The results of the requests that this check follows.
+    /// The results of the goals that this check reports on. A goal (`Requested`) is something that
+    /// the user asked the run to test, such as a kind of fault.
     pub results: Vec<Requested>,
     /// A replacement for [`Facts::requests`], if it corrects the results of earlier checks.
     pub corrected_results: Option<Vec<Requested>>,
@@ -93,7 +105,8 @@ impl<R> Outcome<R> {
     }
 }
 
-/// A check that reads no events of its own, and has no report.
+/// A check that needs only the `Facts`: it reads no events, and has no report. Its fields implement
+/// `Check::name`, `Check::obliged` and `Check::finish`.
 #[derive(Clone)]
 pub(crate) struct OfFacts {
     pub name: &'static str,
@@ -145,7 +158,8 @@ pub(crate) fn missing(sentence: impl Into<String>) -> Finding {
     Finding::new(Kind::MissingEvidence, "missing evidence", sentence)
 }
 
-/// A finding for something that was tried often and never worked, where no trial shows why.
+/// An inconclusive finding for something that was attempted often and never worked, when the run
+/// has no evidence of whether the client or the cluster is at fault.
 pub(crate) fn never_worked(what: &str, sentence: String) -> Finding {
     Finding::new(Kind::Inconclusive, findings::progress::FAILING_REQUESTS, sentence)
         .distinguished_by(what)

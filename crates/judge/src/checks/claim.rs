@@ -1,4 +1,11 @@
-//! [`Claim`]: a finding with what it takes for granted. `excuses` looks for evidence against that.
+//! [`Claim`]: a finding together with its *premises*, the conditions under which it counts in full.
+//!
+//! For example, an outage proves nothing if the tester was suspended during it. A check only states
+//! such premises. `excuses::premises` looks for evidence against them, and the first false premise
+//! gives the finding an *excuse*, which weakens or dismisses it.
+//!
+//! A server is *gone* from shortly before its unplanned exit until it should be running again. It
+//! is *gone for good* if the run does not restart it.
 
 use crate::measurements::{ended_processes::EndedByItself, traffic::Window};
 use findings::{Finding, excuse::Excuse};
@@ -24,25 +31,28 @@ pub(crate) struct Claim {
 /// Something that must be true for a finding to count in full.
 #[derive(Debug)]
 pub(crate) enum Premise {
-    /// The tester ran throughout this time.
+    /// The tester was not suspended (as by Ctrl-Z) at any time in this window.
     Awake(Window),
-    /// It ran throughout this stall, or for [`Premise::WAIT_NS_MAX`] on end within it.
+    /// The tester ran throughout the stall in this window, or at least for [`Premise::WAIT_NS_MAX`]
+    /// without interruption within it.
     Watched(Window),
     /// No server was gone at this time.
     ServersUp { at_ns: u64 },
-    /// No server had exited by the time at which a stall of unknown age was recorded.
+    /// No server had exited when a stall was recorded. This is for stalls whose start is unknown,
+    /// so that any earlier exit may be their cause.
     NoExitBefore { recorded_ns: u64 },
     /// This store was not gone for good.
     StoreUp { store: u64 },
-    /// No server was gone for good at this time. After such a loss, a run cuts its last steps short.
+    /// No server was gone for good at this time. Such a loss cuts a run's last steps short.
     NoLoss { at_ns: u64 },
     /// The cluster became healthy after the faults.
     Healthy,
     /// The run lasted as long as planned.
     FullLength,
-    /// No earlier finding is of this sort, which would be its reason.
+    /// No earlier finding satisfies this predicate. One that does would explain this finding.
     NoFinding(fn(&Finding) -> bool),
-    /// One against which the check's own observations already hold evidence.
+    /// A premise that the check itself already knows to be false. This excuse applies unless an
+    /// earlier premise supplies one.
     Refuted(Excuse),
 }
 
@@ -59,24 +69,27 @@ impl From<Finding> for Claim {
 }
 
 impl Premise {
-    /// The premise of the reads after healing.
+    /// The premise of a finding that the reads after healing are missing: no server was ever gone
+    /// for good, since the run would then have cut those reads short.
     pub const FINAL_READS: Self = Self::NoLoss { at_ns: u64::MAX };
-    /// A stall without a recorded length rests on observations of at most this age.
+    /// How far back the observations of a stall are assumed to reach if its length was not
+    /// recorded.
     pub const WAIT_NS_MAX: u64 = 120 * SECOND_NS;
 
-    /// The tester ran during a wait that ended at this time.
+    /// Returns the premise that the tester was not suspended in the `length_ns` before `end_ns`.
     pub fn waited(length_ns: u64, end_ns: u64) -> Self {
         Self::Awake(Window { begin_ns: end_ns.saturating_sub(length_ns), end_ns })
     }
 }
 
-/// When a process that exited was gone.
+/// Returns the period in which a process that exited on its own counts as gone.
 pub(crate) fn absence(exit: &EndedByItself, restarts_stores: bool) -> Absence {
     let gone_for_ns = match exit.diagnosis.as_ref().and_then(|it| it.repair.as_ref()) {
         Some(_) => REPAIR_TAKES_NS,
         None if restarts_stores => RESTART_TAKES_NS,
         None => u64::MAX,
     };
+    // `at_ns` is when the exit was noticed. The process may have stopped serving before that.
     let lag_ns = if exit.is_machine_trouble() { NOTICED_WITHIN_NS } else { CRASH_TAKES_NS };
     let since_ns = (exit.at_ns.saturating_sub(lag_ns), exit.at_ns);
     Absence::exited(&exit.process, exit.store, since_ns, exit.at_ns.saturating_add(gone_for_ns))

@@ -13,28 +13,37 @@ use liveness::{Absence, Liveness};
 /// What the whole history showed, and the results of the checks that are listed earlier.
 pub(crate) struct Facts<'a> {
     pub header: &'a Header,
+    /// The counts and times of the clients' operations.
     pub traffic: &'a Traffic,
     pub setup: &'a Setup,
     pub workload: &'a WorkloadReport,
     pub nemesis: &'a NemesisReport,
     pub cluster: &'a ClusterReport,
-    /// The result of the consistency check, and the evidence for its transaction anomalies.
+    /// The result of the linearizability or snapshot isolation check.
     pub checked: &'a HistoryVerdict,
+    /// Timestamps, stores and MVCC records for the first transaction anomalies in `checked`.
     pub anomalies: &'a [Evidence],
-    /// True if the run starts a crashed store again, and goes on.
+    /// True if the run restarts a crashed store and continues.
     pub restarts_stores: bool,
 
+    /// The findings of the earlier checks that count towards the verdict.
     pub findings: &'a [Finding],
+    /// Their findings that an excuse, such as a server's exit, has dismissed.
     pub excused: &'a [Finding],
+    /// The evidence that each earlier check had to see, and how much it checked.
     pub coverage: &'a [Coverage],
+    /// The results so far of the run's goals: the things that the user asked it to test.
     pub requests: &'a [Requested],
+    /// The report of a search of episodes (short generated test cases), once its check has
+    /// finished.
     pub interleavings: Option<&'a Interleavings>,
+    /// The report of the liveness check, once that has finished.
     pub liveness: Option<&'a Liveness>,
 }
 
 impl Facts<'_> {
-    /// When each process that exited was gone. An exit is a finding of its own, and a stall that
-    /// it explains proves nothing more.
+    /// Returns the period in which each process that exited on its own was down. An exit is already
+    /// a finding, so a stall that it explains proves nothing more.
     pub fn exits(&self) -> impl Iterator<Item = Absence> {
         self.cluster.exits.iter().map(|exit| absence(exit, self.restarts_stores))
     }

@@ -1,6 +1,8 @@
-//! Demands that a run counted its keys after healing, before and after one more put.
+//! Checks that a run finished both of its key counts.
 //!
-//! A wrong count is found by the check of the operations.
+//! After healing, a run counts its keys by scanning their range, puts one more key, and counts
+//! again. The scans are ordinary operations of the history, so the consistency checker detects a
+//! wrong count. This check only reports a count that is missing.
 
 use crate::{
     checks::{
@@ -15,6 +17,7 @@ use crate::{
 use evidence::{Header, MalformedRecord, records::key_counts::KeyCounts};
 use histories::{Attempt, EventRef};
 
+/// Holds `None` if the header announces no key count.
 pub(crate) struct KeyCountCheck(Option<CountFinder>);
 
 impl KeyCountCheck {
@@ -59,7 +62,8 @@ impl Check for KeyCountCheck {
     }
 }
 
-/// Each part of a long run counts and deletes its own keys, so the whole has no count.
+/// A long run (`--rotate-keys`) is checked in parts. Each part counts and deletes its own keys, so
+/// the merged report has no count.
 impl Report for KeyCounts {
     fn merge(&mut self, next: &Self, _: &RunPart) {
         let Self { before: _, after: _ } = next;

@@ -1,4 +1,7 @@
 //! [`Interleavings`]: the report of a search of episodes. Several checks read it.
+//!
+//! An *episode* is a short, generated test case that can be replayed on its own, such as one
+//! interleaving of the steps of a few transactions. A *search* is a run that executes many of them.
 
 use crate::report::{Report, RunPart};
 use episodes::{FindingReport, Totals};
@@ -8,14 +11,15 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Interleavings {
-    /// The work done; all zero if the run did not end.
+    /// The counts of what the search tested. They are all zero if the run stopped before it
+    /// recorded them.
     #[serde(flatten)]
     pub totals: Totals,
     /// The findings: those of unknown cause first, and then the worst first.
     pub findings: Vec<FindingReport>,
 }
 
-/// A search does not run in parts, so there is at most one report.
+/// A search is never split into parts as a long run is, so there is at most one report to merge.
 impl Report for Interleavings {
     fn merge(&mut self, next: &Self, _: &RunPart) {
         self.clone_from(next);

@@ -1,6 +1,8 @@
-//! Restores the `warnings` of a verdict that lists none, as those of earlier releases.
+//! Rebuilds the `warnings` of a `verdict.json` from an earlier release, which had no such list.
 //!
-//! The reports of the lock waits and the audit had theirs only as text, with the name in front.
+//! Those releases stored the warnings of the lock wait check and of the audit only as text in each
+//! check's report: `name: sentence`, or `name, 2 times; first, sentence` for repeated lock waits.
+//! This module splits the name off again.
 
 use crate::{
     Verdict,
@@ -11,6 +13,7 @@ use crate::{
 };
 use evidence::records::audit;
 
+/// Fills in `verdict.warnings` if it is empty. A text without a name gets that of its check.
 pub(crate) fn restore_warnings(verdict: &mut Verdict) {
     if !verdict.warnings.is_empty() {
         return;

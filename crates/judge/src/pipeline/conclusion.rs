@@ -1,4 +1,8 @@
 //! Finishes the checks of a history, and puts their outcomes into its verdict.
+//!
+//! The checks finish in the order of their list, and each sees the results of those before it.
+//! Their findings pass through `excuses::Stage`, which weakens or dismisses a finding if the
+//! history shows another cause for it, such as a crashed server or a known bug.
 
 use crate::{
     Verdict,
@@ -20,7 +24,8 @@ const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry
 
 /// Adds the outcome of each check to a verdict that has the measurements, and applies excuses.
 ///
-/// A check that was obliged to have evidence, but covered and found nothing, gets a finding for that.
+/// If the header promised evidence to a check, and the check covered and found nothing, this adds a
+/// finding that the evidence is missing.
 pub(super) fn conclude(
     checks: Vec<Listed>,
     header: &Header,
@@ -38,6 +43,7 @@ pub(super) fn conclude(
         let Outcome { findings, mut claims, warnings, covered, results, corrected_results, report } =
             check.finish(&facts(&verdict, &stage, traffic));
 
+        // Store the parts of the outcome that no excuse applies to.
         if let Some(report) = report {
             verdict.reports.store(report);
         }
@@ -47,6 +53,8 @@ pub(super) fn conclude(
         verdict.requests.extend(results);
         verdict.warnings.extend(warnings);
 
+        // Add the findings, with their excuses. A leak of space does not change the verdict, so a
+        // check that found only leaks must still have covered something.
         claims.extend(findings.into_iter().map(Claim::from));
         let is_silent = claims.iter().all(|claim| claim.finding.severity == Severity::Leak)
             && covered.values().all(|count| *count == 0);
@@ -58,6 +66,7 @@ pub(super) fn conclude(
             verdict.checks.push(Coverage::new(name, obliged, covered));
         }
     }
+    // Known bugs, and findings that explain other findings, need the results of all checks.
     stage.finish(operations, &mut verdict);
     verdict.concluded()
 }
@@ -82,6 +91,8 @@ fn facts<'a>(verdict: &'a Verdict, stage: &Stage<'a>, traffic: &'a Traffic) -> F
     }
 }
 
+/// Returns the finding that a check saw none of its promised evidence. It is excused if the run
+/// could not collect that evidence, because the cluster stayed unhealthy or lost a server.
 fn missing_evidence(check: &str, evidence: &str) -> Claim {
     let mut premises = vec![Premise::Healthy];
     if FINAL_READS.contains(&check) {

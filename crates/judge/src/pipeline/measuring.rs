@@ -1,6 +1,8 @@
 //! Measures what the workload, the nemesis and the cluster did.
 //!
-//! In: events. Out: a [`Verdict`] with the `run_reports`, for the checks to decide on.
+//! `Measuring` passes the events of a history to the *finders*, each of which collects one kind of
+//! measurement. The result is a [`Verdict`] that has the four `run_reports` but no findings yet.
+//! The checks add those in `conclusion`.
 
 use crate::{
     Verdict,
@@ -41,14 +43,14 @@ pub(super) struct Measuring {
     idle_clients: BTreeSet<u64>,
     early_end: EarlyFinder,
     ended_ns: Option<u64>,
-    // For the nemesis's.
+    // For the nemesis's report.
     faults: FaultFinder,
     leaders: LeadersUnderFaults,
     coverage: CoverageFinder,
     outages: OutageFinder,
     drift: DriftFinder,
     foreign_faults: NemesisFinder,
-    // For the cluster's.
+    // For the cluster's report.
     exits: EndedFinder,
     unhealthy: NotWholeFinder,
     modes: Vec<ModeEffect>,
@@ -65,6 +67,7 @@ impl EventReader for Measuring {
         let invoked_ns = self.traffic.observe(event);
         self.coverage.observe(event, invoked_ns);
         self.outages.observe(event, attempts);
+        // The remaining finders need only the nemesis's events, which include observers' records.
         if event.process != Process::Nemesis {
             return Ok(());
         }
@@ -86,7 +89,9 @@ impl EventReader for Measuring {
 
 impl Measuring {
     pub fn of(header: &Header, coverage: CoverageFinder) -> Self {
-        // A scenario is short, and measures windows that do not begin at an event of the nemesis.
+        // Successes are normally summed between the nemesis's events, to bound memory. A scenario
+        // (a predefined experiment) measures other time windows too, so it needs every success. It
+        // is short enough for that.
         let keeps_each_success = ExperimentFinder::of(header).is_some();
         Self {
             traffic: if keeps_each_success { Traffic::default() } else { Traffic::summed_up() },
@@ -108,14 +113,17 @@ impl Measuring {
         }
     }
 
-    /// Takes into account what the responses of an imported file mean.
+    /// Corrects the counts for an imported history, whose format and assumptions decide which
+    /// responses observed a value.
     pub fn interpret(&mut self, format: Format, assumed: &Assumed) {
         self.traffic.interpret(format, assumed);
     }
 
+    /// Returns a verdict with only the measurements, and the traffic for the checks to query.
     pub fn finish(self, header: &Header) -> (Verdict, Traffic) {
         let traffic = self.traffic.finish();
-        // The waiting times of other programs' histories are unknown.
+        // Only this tester's headers have `concurrency`. In another tool's history, it is unknown
+        // how long clients waited to be served.
         let served = if header.concurrency.is_present() { traffic.served() } else { None };
         let operations = traffic.by_kind().into_iter();
         let workload = WorkloadReport {
@@ -130,7 +138,7 @@ impl Measuring {
 
         let faults = self.faults.finish().into_iter();
         let faults: Vec<_> = faults.map(|fault| fault_effect::judged(fault, &traffic)).collect();
-        // Only a run of ours says when its faults struck.
+        // Coverage needs the times at which faults were active, which only this tester records.
         let is_ours = header.nemesis.is_present();
         let nemesis = NemesisReport {
             leaders: self.leaders,

@@ -1,4 +1,6 @@
 //! [`ClusterReport`]: the servers' exits, health and internal work.
+//!
+//! A long run (`--rotate-keys`) is checked in consecutive *parts*, whose reports `merge` combines.
 
 use crate::{
     json_fields::{Optional, json_fields},
@@ -14,11 +16,12 @@ json_fields! {
     pub struct ClusterReport {
         /// The processes that exited although no fault killed them.
         pub exits: Vec<EndedByItself> => Optional("ended-by-themselves"),
-        /// The server crashes among those, grouped by signature.
+        /// The server crashes among those exits, grouped by the signature of their fatal message.
         pub crashes: Vec<ServerCrash> => Optional("crashes"),
         /// The state of a cluster that stayed unhealthy after the faults.
         pub unhealthy: Option<Unhealthy> => Optional("not-whole"),
-        /// The requested lie and read modes, and how often each took effect.
+        /// How often each requested mode took effect. A mode is a deliberately false response
+        /// (`--lie`) or a way of reading, such as `--replica-read`.
         pub modes: Vec<ModeEffect> => Optional("modes"),
         /// The stress settings and the internal work of real TiKV.
         pub server_activity: Option<ServerActivity> => Optional("server-activity"),

@@ -1,4 +1,7 @@
 //! [`NemesisReport`]: the faults of a run, and their effects on the service.
+//!
+//! A *gap* is a period without a successful operation, either for all clients or in one region. A
+//! long run (`--rotate-keys`) is checked in consecutive *parts*, whose reports `merge` combines.
 
 use crate::{
     coverage::RunCoverage,
@@ -19,15 +22,15 @@ json_fields! {
     pub struct NemesisReport {
         /// The faults, in the plan's order.
         pub faults: Vec<FaultJudged> => Required("faults"),
-        /// The stores that led under these faults, and those that never did.
+        /// The stores that were leaders during these faults, and those that never were.
         pub leaders: LeadersUnderFaults => Optional("leaders"),
-        /// The combinations that the run tried, and the situations that it reached.
+        /// The combinations of faults, operations and region states that the run exercised.
         pub coverage: RunCoverage => Optional("coverage"),
         /// The outages of single regions, if there were any.
         pub region_service: Option<RegionService> => Optional("region-service"),
         /// The drift of clocks, if it exceeded what leases tolerate.
         pub excessive_drift: Option<ExcessiveDrift> => Optional("excessive-drift"),
-        /// The operations of another tool's nemesis, in the order of time.
+        /// For an imported history, the operations of the other tool's nemesis, in order of time.
         pub foreign: Vec<NemesisOperation> => Unstored,
     }
 }
@@ -38,7 +41,8 @@ impl NemesisReport {
         self.faults.iter().filter(|fault| fault.seen.confirmed)
     }
 
-    /// The gap in service of a fault's worst region, or that of all clients if it is no shorter.
+    /// Returns the longest gap during a fault: that of its worst region, or that of all clients if
+    /// it is at least as long. The result names the region only if its gap is 10% longer or more.
     pub fn worst_gap(&self, fault: &FaultJudged) -> Gap {
         let number = fault.seen.fault;
         let of_all = Gap { fault: number, region: None, length_ns: fault.longest_gap_ns };
@@ -69,13 +73,14 @@ impl Report for NemesisReport {
             sum.unserved_ms = sum.unserved_ms.saturating_add(*unserved_ms);
             let gaps =
                 numbered().map(|(fault, number)| Gap { fault: number, ..next.worst_gap(fault) });
+            // A shorter gap may be only the time that a request takes to find a new leader.
             sum.gaps.extend(gaps.filter(|gap| gap.length_ns > DETOUR_NS));
         }
     }
 }
 
-/// Returns a fault with its number and times in the whole run. A run can last for days, so the
-/// fault's effects are dropped, and all but the first of its leader moves.
+/// Returns a part's fault with its number and times in the whole run. A run can last for days, so
+/// to save space this drops the fault's effects, and all but the first of its leader moves.
 fn moved(fault: &FaultJudged, number: u64, offset_ns: u64) -> FaultJudged {
     let mut fault = fault.clone();
     let seen = &mut fault.seen;

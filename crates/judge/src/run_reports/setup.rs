@@ -1,4 +1,6 @@
 //! [`Setup`]: what a history's header says about its run.
+//!
+//! A long run (`--rotate-keys`) is checked in consecutive *parts*, whose reports `merge` combines.
 
 use crate::{
     coverage::add_counts,
@@ -13,7 +15,7 @@ json_fields! {
     /// The target of a run, and the faults that it was meant to inject.
     #[derive(Debug, Clone, Default)]
     pub struct Setup {
-        /// The target, in words.
+        /// A description of the system under test.
         pub target: String => Required("target"),
         /// The builds of TiKV and PD, if the target is real.
         pub versions: Vec<TestedVersion> => Optional("versions"),

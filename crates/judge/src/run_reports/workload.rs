@@ -1,4 +1,6 @@
 //! [`WorkloadReport`]: the clients' operations, and how long they ran.
+//!
+//! A long run (`--rotate-keys`) is checked in consecutive *parts*, whose reports `merge` combines.
 
 use crate::{
     json_fields::{Optional, Required, json_fields},
@@ -14,11 +16,13 @@ json_fields! {
     pub struct WorkloadReport {
         /// Operations by kind and outcome.
         pub operations: BTreeMap<String, OutcomeCounts> => Required("operations"),
-        /// Those of them that loaded the keys.
+        /// The subset of `operations` that loaded the initial keys.
         pub load: BTreeMap<String, OutcomeCounts> => Optional("load"),
-        /// The clients that were mostly idle. Their routes are old, and show what busy ones miss.
+        /// The clients that were mostly idle. Their cached regions and leaders become stale, so
+        /// they can expose bugs that busy clients miss.
         pub idle_clients: BTreeSet<u64> => Optional("idle-clients"),
-        /// The part of the time in which clients were served.
+        /// The time in which clients wanted service, and how much of it they were served. It is
+        /// `None` for another tool's history.
         pub served: Option<Served> => Optional("served"),
         /// `served` in percent, for readers of the file.
         pub served_percent: Option<u64> => Optional("served-percent"),

@@ -1,7 +1,11 @@
 //! [`Verdict`]: the result of a run, and the contents of `verdict.json`.
 //!
-//! A verdict is the findings, which decide, and the reports, which explain. `validity`, `reasons`,
-//! `vacuous` and some `warnings` follow from those: call [`Verdict::concluded`] after changing them.
+//! A verdict has *findings*, the problems that decide the result, and *reports*, the measurements
+//! that explain it. `validity`, `reasons`, `vacuous` and some `warnings` are derived from those, so
+//! call [`Verdict::concluded`] after changing them.
+//!
+//! A *long run* (`--rotate-keys`) is checked in consecutive *parts*, whose verdicts are merged. The
+//! `=>` after each field says how it is stored; see `json_fields`.
 
 mod annexes;
 mod extent;
@@ -44,16 +48,17 @@ json_fields! {
     pub struct Verdict {
         /// The version of the file's format.
         pub version: FormatVersion => Required("version"),
-        /// The [result](Self::result), with every failure as invalid.
+        /// The [result](Self::result) in Jepsen's three values, in which a stuck run is also
+        /// invalid.
         pub validity: Validity => Required("validity"),
         /// The findings as sentences, in the words of the release that checked the run.
         pub reasons: Vec<String> => Required("reasons"),
-        /// The doubts that do not change the result.
+        /// Suspicious observations and limitations that do not change the result.
         pub warnings: Vec<Warning> => Optional("warnings"),
         /// True if the run tested too little, or lacks evidence. A long run does only if all its
         /// parts do.
         pub vacuous: bool => Required("vacuous"),
-        /// The part of the history's keys that was checked.
+        /// The share of the history's keys that was checked. The default is all of them.
         pub shard: Shard => Optional("shard"),
         /// The parts of a long run, by their result.
         pub parts: Option<PartsJudged> => Optional("parts"),
@@ -69,9 +74,10 @@ json_fields! {
 
         /// Everything that the checks found: new failures first, then by severity.
         pub findings: Vec<Finding> => Required("findings"),
-        /// The findings that do not count, each with its excuse.
+        /// The findings that do not count, each with its excuse: evidence of another cause, such as
+        /// a server's exit.
         pub excused: Vec<Finding> => Optional("excused"),
-        /// What each check was obliged to see, and what it covered.
+        /// For each check, the evidence that the run had to record for it, and how much it checked.
         pub checks: Vec<Coverage> => Optional("checks"),
         /// Everything that the run was asked to test, each with its result.
         pub requests: Vec<Requested> => Optional("requests"),
@@ -87,7 +93,7 @@ json_fields! {
 
         /// The checked keys, counted by their result.
         pub keys_judged: KeysJudged => Required("keys-judged"),
-        /// Those of them that the user did not ask for.
+        /// The checked keys that the user did not ask for, such as those of the final key count.
         pub auxiliary_keys: Option<AuxiliaryKeys> => Optional("auxiliary-keys"),
         /// The checker's results for each key and for the transactions. It can list millions of
         /// keys, so it comes last, and a reader that needs only the other fields can stop here.
@@ -132,6 +138,8 @@ impl Verdict {
         self.vacuous = self.has_gap();
         self.derive_warnings();
         self.reasons.clone_from(&self.checked.reasons);
+        // A leak of space does not affect the result, so it is no reason. The consistency checker's
+        // findings are already in `checked.reasons`, unless they come from a part.
         for finding in &self.findings {
             let checker_has_reason = finding.check == OPERATIONS && finding.part.is_none();
             if finding.severity != Severity::Leak && !checker_has_reason {
@@ -187,8 +195,10 @@ impl Verdict {
         self.has(Kind::Unhealthy) || self.has(Kind::AfterExit)
     }
 
-    /// The time in which clients worked, in milliseconds. A run that ends at a crash or a hang, or
-    /// after its last episode, stays below its planned time without a record of an early end.
+    /// Returns how long the clients worked, in milliseconds.
+    ///
+    /// `ended_early` alone is not enough: a run that ends at a crash or a hang, or after its last
+    /// generated test case, is shorter than planned but has no such record.
     pub fn worked_ms(&self, planned_ms: u64) -> u64 {
         let WorkloadReport { ended_early, served, ended_ns, .. } = self.workload;
         match (ended_early, served, ended_ns) {

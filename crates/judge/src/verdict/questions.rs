@@ -1,4 +1,10 @@
-//! What summaries and campaigns ask a verdict about single checks.
+//! Queries about the results of single checks, for summaries and campaigns (series of runs).
+//!
+//! - A *round* is one of several runs that share a long-lived cluster.
+//! - The *audit* examines the healed cluster. Each of its *parts* tests one thing, such as the
+//!   placement of peers, and a *discrepancy* is a difference from the expected state.
+//! - An *observer* is a task that runs alongside the clients, and records evidence of its own.
+//! - A *read path* is one of the ways in which TiDB and BR read from TiKV, such as the coprocessor.
 
 use super::Verdict;
 use crate::{checks::requests, measurements::traffic::Served};
@@ -14,9 +20,10 @@ impl Verdict {
         self.reports.audit.as_ref().is_none_or(|report| !report.has_discrepancy)
     }
 
-    /// Says why the audit that a run owed decided nothing: no part examined anything, or one ended
-    /// without a result. Returns `None` if it owed none, or if the audit passed or failed.
+    /// Says why a required audit decided nothing: no part examined anything, or one ended without a
+    /// result. Returns `None` if no audit was required, or if it passed or failed.
     pub fn undecided_audit(&self) -> Option<String> {
+        // Return `None` unless the header required an audit.
         self.checks.iter().find(|coverage| coverage.check == audit::NAME)?.obliged.as_ref()?;
         let findings = || self.findings.iter().filter(|finding| finding.check == audit::NAME);
         if findings().any(|finding| finding.severity.is_failure()) {
@@ -28,6 +35,7 @@ impl Verdict {
         if report.is_some_and(|report| report.passed.values().any(|count| *count > 0)) {
             return undecided.cloned();
         }
+        // No part examined anything, so give the best reason that the verdict has.
         let remark = report.and_then(|report| report.notes.first().or(report.warnings.first()));
         let mut excused = self.excused.iter().filter(|finding| finding.check == audit::NAME);
         let excuse = excused.find_map(|finding| finding.excuses.first());
@@ -36,7 +44,8 @@ impl Verdict {
         Some(format!("no part of the audit passed or failed{why}"))
     }
 
-    /// The name of the faults that an observer injected. They are in no schedule or list of faults.
+    /// Names the faults that an observer injected instead of the nemesis, if any. Neither the
+    /// plan's schedule nor the verdict's `faults` list them.
     pub fn unscheduled_faults(&self) -> Option<&'static str> {
         self.reports.raft_faults.is_some().then_some("Raft faults")
     }
@@ -51,13 +60,15 @@ impl Verdict {
         all.into_iter().filter_map(|(name, report)| Some((name, report?)))
     }
 
-    /// Returns true if the run is vacuous because its stores are too old for a protocol option.
+    /// Returns true if the run tested too little because its stores are too old for a requested
+    /// option of the transaction protocol.
     pub fn needs_newer_release(&self) -> bool {
         let versions = &self.setup.versions;
         self.findings.iter().any(|finding| requests::needs_newer_release(finding, versions))
     }
 
-    /// The share of the time in which the worst region served, if it is below that of the clients.
+    /// Returns the percentage of the time in which the least available region served, if that is
+    /// below the percentage for the clients as a whole.
     pub fn worst_region_percent(&self) -> Option<u64> {
         let of_clients = self.workload.served?;
         let unserved_ms = self.nemesis.region_service.as_ref()?.unserved_ms;

@@ -1,7 +1,8 @@
 //! Completes the warnings of a verdict.
 //!
-//! Most warnings come straight from a check's outcome. Those here depend on excuses, or on totals
-//! over all parts of a long run, so they are derived from the verdict each time it is concluded.
+//! Most warnings are *returned* by a check. Those here are *derived* from the verdict each time
+//! that `Verdict::concluded` runs, because they depend on what no single check knows: which
+//! findings were excused, or the totals over all parts of a long run (`--rotate-keys`).
 
 use super::Verdict;
 use crate::{
@@ -23,7 +24,7 @@ impl Verdict {
         self.warnings.iter().filter(|warning| !DERIVED.contains(&warning.check.as_str()))
     }
 
-    /// Replaces the derived warnings.
+    /// Computes the derived warnings again, keeps the returned ones, and joins those of one kind.
     pub(crate) fn derive_warnings(&mut self) {
         let mut all = self.reports.liveness.as_ref().map_or_default(of_liveness);
         all.extend(self.returned_warnings().cloned());
@@ -37,6 +38,7 @@ impl Verdict {
     }
 }
 
+/// Warns if the run tested no failover, and of each store whose leaders PD evicted.
 fn of_liveness(liveness: &Liveness) -> Vec<Warning> {
     let mut all = Vec::new();
     if let Some(sentence) = &liveness.no_failover
@@ -52,7 +54,8 @@ fn of_liveness(liveness: &Liveness) -> Vec<Warning> {
     all
 }
 
-/// Returns the warning for a change that PD lost without violating a guarantee.
+/// Returns a warning if the finding is an administrative change that PD lost without violating a
+/// guarantee.
 fn of_lost_change(finding: &Finding) -> Option<Warning> {
     let is_leak_of_admin = finding.check == admin::NAME
         && finding.severity == Severity::Leak
@@ -65,9 +68,11 @@ fn of_lost_change(finding: &Finding) -> Option<Warning> {
     Some(Warning::new(admin::NAME, &finding.name, &finding.sentence, advice))
 }
 
+/// Warns of requests that succeeded while their region may have lacked a majority.
 fn of_majority(verdict: &Verdict) -> Option<Warning> {
     let requests = &verdict.reports.majority.uncertain_requests;
     let coverage = verdict.checks.iter().find(|coverage| coverage.check == majority::NAME);
+    // The report lists only the first few requests, so prefer the full count in the coverage.
     let undecided = coverage.and_then(|coverage| coverage.covered.get("undecided").copied());
     let count = undecided.unwrap_or(requests.len() as u64);
     if count == 0 {

@@ -1,4 +1,9 @@
-//! [`Audit`]: the audit's report. Its failures are among the findings instead.
+//! [`Audit`]: the audit's report. Its failures are among the verdict's findings instead.
+//!
+//! The *audit* examines the cluster after the faults are healed. Each of its *parts* (`Part`) tests
+//! one thing, such as that the stores run exactly the peers that PD lists. A *discrepancy* is a
+//! difference from the expected state. A *round* is one of several runs that share a long-lived
+//! cluster, and must be audited.
 
 use crate::{
     Warning,
@@ -12,14 +17,15 @@ use std::collections::BTreeMap;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Audit {
-    /// The length of the audit.
+    /// How long the audit took.
     pub took_ms: u64,
-    /// The parts that passed, each with its count of [`Part::unit`].
+    /// The parts that passed, each with the number of things that it examined. [`Part::unit`] names
+    /// those things.
     pub passed: BTreeMap<Part, u64>,
-    /// The discrepancies whose end TiKV does not guarantee, as text. The verdict's own `warnings`
-    /// have them by name.
+    /// The discrepancies that TiKV does not guarantee to resolve, each as `name: sentence`. The
+    /// verdict's own `warnings` have them in structured form.
     pub warnings: Vec<String>,
-    /// The parts that were not tested, or not awaited.
+    /// One sentence for each part that was not tested, or whose result the run did not wait for.
     pub notes: Vec<String>,
     /// True if a round's audit ended with a discrepancy.
     pub has_discrepancy: bool,
@@ -39,14 +45,16 @@ impl Audit {
         Warning::new(NAME, name, sentence, advice)
     }
 
-    /// Lists a warning, and returns it.
+    /// Adds a warning to this report as text, and returns it for the verdict's `warnings`.
     pub(super) fn warn(&mut self, name: &str, sentence: &str) -> Warning {
         self.warnings.push(format!("{name}: {sentence}"));
         Self::warning(name, sentence)
     }
 }
 
-/// A long run has the state of the cluster after its last part, and the problems of all parts.
+/// A long run (`--rotate-keys`) is checked in pieces (`RunPart`), which are unrelated to the
+/// audit's parts. The merged report has the cluster's state after the last piece, and the problems
+/// of all.
 impl Report for Audit {
     fn merge(&mut self, next: &Self, part: &RunPart) {
         let Self {

@@ -1,4 +1,8 @@
 //! Checks that the client under test completes its calls while the cluster serves other clients.
+//!
+//! A kind of operation has *endless calls* if more of its calls were late on an undisturbed cluster
+//! than succeeded in the whole run. `measurements::endless_calls` finds those kinds, and this check
+//! turns each into a finding.
 
 use crate::{
     checks::{
@@ -13,6 +17,7 @@ use evidence::{Header, MalformedRecord};
 use findings::{Finding, Kind};
 use histories::{Attempt, EventRef};
 
+/// Holds `None`, and finds nothing, unless the run's client is itself under test.
 pub(crate) struct ClientCallCheck(Option<EndlessFinder>);
 
 impl ClientCallCheck {

@@ -1,5 +1,8 @@
 //! Checks the invariant of a transactional workload, such as a bank's total, and that the run read
 //! every key again after its last write.
+//!
+//! `measurements::transactions` does the counting. It calls the invariant the workload's `promise`,
+//! and the number of times that it was checked its `looks`.
 
 use crate::{
     checks::{
@@ -15,6 +18,7 @@ use evidence::{Header, MalformedRecord};
 use findings::{Finding, Kind};
 use histories::{Attempt, EventRef};
 
+/// Holds `None`, and finds nothing, unless the workload is transactional.
 pub(crate) struct TransactionCheck(Option<PromiseFinder>);
 
 impl TransactionCheck {
@@ -53,6 +57,7 @@ impl Check for TransactionCheck {
 
     fn finish(self, _: &Facts<'_>) -> Outcome<Self::Report> {
         let Some(seen) = self.0.map(PromiseFinder::finish) else { return Outcome::default() };
+        // Unread keys are excused if the loss of a server cut the final reads short.
         let claim = |finding: Finding| {
             let is_unread = finding.kind == Kind::MissingEvidence;
             Claim::new(finding, is_unread.then_some(Premise::FINAL_READS))
@@ -64,7 +69,8 @@ impl Check for TransactionCheck {
     }
 }
 
-/// A long run keeps the report of the part that failed. The check's coverage has the totals.
+/// A long run (`--rotate-keys`) is checked in parts, and keeps only the report of the part that
+/// failed. The check's coverage has the totals of all parts.
 impl Report for Option<TransactionsSeen> {
     fn merge(&mut self, next: &Self, part: &RunPart) {
         if part.has_failed {
@@ -77,7 +83,7 @@ pub(crate) fn violation(seen: &TransactionsSeen) -> Option<Finding> {
     Some(Finding::new(Kind::Invariant, "invariant violation", seen.broken()?))
 }
 
-/// Returns the ways in which a run of transactions shows nothing, or not enough.
+/// Returns a finding for each way in which a run of transactions tested too little.
 pub(crate) fn gaps(seen: &TransactionsSeen) -> Vec<Finding> {
     let TransactionsSeen { writers, readers, keys, unread, promise } = seen;
     let mut gaps = Vec::new();

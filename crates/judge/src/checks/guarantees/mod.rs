@@ -1,4 +1,5 @@
-//! Small checks that each turn one of the `measurements` into findings, and return it as their report.
+//! Small checks of one guarantee each. A check feeds the events to a finder from `measurements`,
+//! turns the finder's result into findings, and returns that result as its report.
 
 pub(crate) mod client_calls;
 pub(crate) mod invariants;

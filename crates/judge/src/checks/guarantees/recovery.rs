@@ -1,4 +1,8 @@
 //! Checks that a simulated cluster recovers after its last fault is healed.
+//!
+//! The simulation records whether every region served again in time, and whether the cluster was
+//! complete at the end. `measurements::recovery` reads that record. Other runs have none, and so
+//! get no finding or report here.
 
 use crate::{
     checks::{
@@ -46,7 +50,8 @@ impl Check for RecoveryCheck {
     }
 }
 
-/// A failed recovery ends a long run, so the last one matters.
+/// A long run (`--rotate-keys`) is checked in parts. A failed recovery ends the run, so only the
+/// last recovery needs to be kept.
 impl Report for Option<Recovery> {
     fn merge(&mut self, next: &Self, _: &RunPart) {
         if next.is_some() {

@@ -1,4 +1,8 @@
 //! Checks the expectations of a scenario, such as a bound on the gap in service during a pause.
+//!
+//! A *scenario* is a predefined test with expectations of its own; `measurements::experiment` calls
+//! it an *experiment*. That module grades each result with a `Weight`, and this check turns the bad
+//! or undecided results into findings.
 
 use crate::{
     checks::{
@@ -16,6 +20,7 @@ use histories::{Attempt, EventRef};
 /// The name of the check.
 pub const NAME: &str = "scenario";
 
+/// Holds `None`, and finds nothing, unless the run is a scenario.
 pub(crate) struct ScenarioCheck(Option<ExperimentFinder>);
 
 impl ScenarioCheck {
@@ -62,11 +67,13 @@ impl Report for Vec<ExperimentResult> {
     }
 }
 
+/// Returns the finding for a result, or `None` if the result violates no guarantee and is decided.
 pub(crate) fn finding(result: &ExperimentResult) -> Option<Finding> {
     let sentence = result.said.clone();
     match result.weight {
         Weight::Good | Weight::Note => None,
         Weight::Unknown => Some(Finding::new(Kind::Inconclusive, "undecided scenario", sentence)),
+        // A stall is named after its bound. `--ops-back` bounds the recovery of throughput.
         Weight::Stuck => Some(stall(Kind::Stall, "--ops-back", sentence)),
         Weight::Invalid => Some(Finding::new(Kind::Scenario, "failed scenario", sentence)),
     }

@@ -1,4 +1,7 @@
 //! Checks that PD's timestamps are unique, and never go backwards.
+//!
+//! `measurements::timestamps` examines the timestamps that the run recorded. This check turns its
+//! result into a finding.
 
 use crate::{
     checks::{
@@ -50,7 +53,8 @@ impl Check for TimestampCheck {
     }
 }
 
-/// A long run keeps the report of the part that failed. The check's coverage has the total.
+/// A long run (`--rotate-keys`) is checked in parts, and keeps only the report of the part that
+/// failed. The check's coverage has the total of all parts.
 impl Report for Option<TimestampsJudged> {
     fn merge(&mut self, next: &Self, part: &RunPart) {
         if part.has_failed {

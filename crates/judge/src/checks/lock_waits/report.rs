@@ -1,4 +1,5 @@
-//! [`LockWaits`]: the report of the check of waits for locks.
+//! [`LockWaits`]: the report of the check that TiKV ends waits for locks, wakes waiters and reports
+//! only real deadlocks. Proven violations are among the verdict's findings instead.
 
 use crate::{
     Warning,
@@ -14,10 +15,10 @@ pub const NAME: &str = "lock-waits";
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct LockWaits {
-    /// What TiKV should not do, where the evidence does not rule a correct store out. The verdict's
-    /// own `warnings` have these by name.
+    /// Suspicious behaviour that a correct store could also show, as text with its name in front.
+    /// The verdict's own `warnings` have it in structured form.
     pub warnings: Vec<String>,
-    /// The hang that ended the run.
+    /// The hang that ended the run: a lock manager stopped responding while its store still did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hang: Option<Hang>,
 }
@@ -30,7 +31,8 @@ impl LockWaits {
         Warning::new(NAME, name, sentence, advice)
     }
 
-    /// Lists a warning with its number of cases and the first of them, and returns it.
+    /// Adds a warning to this report as text, and returns it for the verdict's `warnings`. `times`
+    /// is the number of cases, and `first` describes the first of them.
     pub(super) fn warn(&mut self, name: &str, times: u64, first: &str) -> Warning {
         if times == 1 {
             self.warnings.push(format!("{name}: {first}"));

@@ -43,7 +43,7 @@ impl MajorityCheck {
         self.lease_ms = memberships.lease_ms;
     }
 
-    /// Determines until when each epoch and outage certainly lasted, once the whole history has been
+    /// Determines until when each epoch and outage certainly lasted, once the whole history is
     /// read. Only *trials* need that: the requests sent while a region seemed to lack a majority.
     pub(super) fn confirm_inferred(&mut self) {
         let Some(Inference { memberships, samples }) = &mut self.inference else { return };

@@ -1,4 +1,9 @@
-//! [`MajorityReport`]: the requests that succeeded while their region had, or may have had, no majority.
+//! [`MajorityReport`]: the requests that succeeded while their region certainly or possibly lacked
+//! a majority of its voters.
+//!
+//! Such a request is a *violation* if the history proves that the majority was missing throughout.
+//! It is *uncertain* (or undecided), and only causes a warning, if the voters or the faults may
+//! have changed meanwhile.
 
 use crate::{
     json_fields::IsEmpty,
@@ -16,7 +21,8 @@ pub(super) const UNCERTAIN_MAX: usize = 20;
 pub struct MajorityReport {
     /// The first requests that succeeded while their region may have had no majority.
     pub uncertain_requests: Vec<String>,
-    /// The first request of each violation. Only its explanation stores it.
+    /// The first request of each violation. `verdict.json` has it only within the explanation of
+    /// that failure.
     #[serde(skip)]
     pub violations: Vec<explain::Served>,
 }
@@ -29,7 +35,8 @@ pub(crate) fn describe_uncertain(requests: u64) -> String {
 
 impl Report for MajorityReport {
     fn merge(&mut self, next: &Self, part: &RunPart) {
-        // A part with a violation is kept, and has the explanation.
+        // A long run (`--rotate-keys`) is checked in parts. It keeps the files of a part with a
+        // violation, including the explanation, so `violations` need not be merged.
         let Self { uncertain_requests, violations: _ } = next;
         let labelled = uncertain_requests.iter().map(|request| part.label(request));
         extend_up_to(&mut self.uncertain_requests, UNCERTAIN_MAX, labelled);

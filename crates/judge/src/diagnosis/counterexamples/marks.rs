@@ -1,9 +1,14 @@
-//! Moves the mark in the drawing of a transaction anomaly to the transaction that broke a rule.
-//! The checker marks the first that missed a write, which may have been right to miss it.
+//! Corrects which transaction is marked with `✗` in the text drawing of a transaction anomaly.
+//!
+//! The checker marks the first transaction that missed a write, but that one may have been right to
+//! miss it. The failure's explanation knows which transactions broke a rule of the transaction
+//! protocol, so the mark moves to one of those.
 
 use crate::Verdict;
 use checker::{Anomalous, Drawn};
 
+/// Marks in each drawing the first rule-breaking transaction that it contains, or none if it
+/// contains none. If the explanations blame no transaction at all, the checker's marks stay.
 pub(crate) fn move_to_wrong_transactions(verdict: &mut Verdict) {
     let protocols = verdict.explanations.iter().map(|failure| &failure.protocol);
     let wrong = protocols.flat_map(|protocol| &protocol.wrong_transactions);
@@ -15,6 +20,7 @@ pub(crate) fn move_to_wrong_transactions(verdict: &mut Verdict) {
     for Anomalous { counterexample, drawn, .. } in &mut transactions.anomalies {
         let operations = &counterexample.operations;
         let index = wrong.iter().find_map(|event| operations.iter().position(|own| own == event));
+        // `about` is the operation that the checker marked.
         if index.map(|index| operations[index]) != counterexample.about {
             counterexample.drawing = draw_with_mark(drawn, index);
         }
