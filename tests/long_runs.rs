@@ -139,3 +139,15 @@ fn a_monitor_keeps_the_part_that_broke_a_promise_and_leaves_no_key() {
     let state: serde_json::Value = serde_json::from_slice(&state).expect("JSON");
     assert_eq!((&state["parts"], &state["verdicts"]["invalid"]), (&1.into(), &1.into()));
 }
+
+#[test]
+#[ignore = "long: runs real clusters"]
+fn with_json_a_run_in_parts_prints_only_its_whole_verdict() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let test = "test --nemesis none --stores 3 --rotate-keys 5 --time 10 --keys 50 --client direct \
+                --rate 100 --concurrency 4 --json";
+    let output = run_in(dir.path(), &Vec::from_iter(test.split_whitespace()));
+    assert_eq!(output.status.code(), Some(0), "{}", String::from_utf8_lossy(&output.stderr));
+    let verdict: serde_json::Value = serde_json::from_slice(&output.stdout).expect("only JSON");
+    assert_eq!(verdict["parts"]["valid"], 2);
+}

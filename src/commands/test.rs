@@ -127,5 +127,5 @@ fn command_in_parts(args: &TestArgs, part_ms: u64) -> Result<Exit, Failure> {
     let plan = consent::obtain_for_parts(&drawn, parts_of, &survey)?;
     reject_bad_settings(&plan.started())?;
     plan.warn_of_aims();
-    ending(parts::test(&plan, part_ms, &args.runs_dir))
+    ending(parts::test(&plan, part_ms, &args.runs_dir, args.output_options().json))
 }

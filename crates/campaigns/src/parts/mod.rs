@@ -18,7 +18,7 @@ mod series;
 mod tally;
 
 use crate::{CampaignError, coverage};
-use judge::{RunVerdict, Verdict};
+use judge::{KeysListed, RunVerdict, Verdict};
 use plan::{Plan, config::Config};
 use run_directory::{RunDirectory, shown, write_whole};
 use std::{path::Path, time::Duration};
@@ -82,8 +82,16 @@ fn count(plan: &Plan, part_ms: u64) -> u64 {
     (plan.config.time_ms / part_ms).max(1)
 }
 
-/// Runs all parts.
-pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path) -> Result<RunVerdict, CampaignError> {
+/// Runs all parts. With `prints_json`, stdout gets only the verdict of the whole run, as JSON.
+pub fn test(
+    plan: &Plan,
+    part_ms: u64,
+    runs_dir: &Path,
+    prints_json: bool,
+) -> Result<RunVerdict, CampaignError> {
+    if prints_json {
+        text::results_to_stderr();
+    }
     heal::before_a_run()?;
     let run = RunDirectory::create(runs_dir, &plan.config.name)?;
     write_whole(&run.plan(), &plan.to_json()?)?;
@@ -100,8 +108,11 @@ pub fn test(plan: &Plan, part_ms: u64, runs_dir: &Path) -> Result<RunVerdict, Ca
     progress.finish();
     let tally = ended.map_err(|error| CampaignError::InParts(run.clone(), Box::new(error)))?;
     let verdict = tally.conclude(&run);
-    if let Some(merged) = text::complain(Verdict::read(&run)).flatten() {
+    if let Some(mut merged) = text::complain(Verdict::read(&run)).flatten() {
         coverage::count(runs_dir, plan, &merged.nemesis.coverage);
+        if prints_json && let Some(json) = text::complain(merged.json(KeysListed::None)) {
+            text::data(json);
+        }
     }
     verdict
 }
