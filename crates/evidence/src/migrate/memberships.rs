@@ -40,10 +40,7 @@ const VIEWS_MAX: usize = 10_000;
 enum View {
     /// The region's voters, and its key range if the source has it. Only this view can confirm a
     /// membership.
-    Voters {
-        voters: BTreeSet<StoreId>,
-        bounds: Option<KeyBounds>,
-    },
+    Voters { voters: BTreeSet<StoreId>, bounds: Option<KeyBounds> },
     /// The voters that a liveness probe knew, which may be out of date. It can only contradict a
     /// membership.
     Cached(BTreeSet<StoreId>),

@@ -2,7 +2,6 @@
 
 use super::{
     folders::name_of,
-    /// The append-only log, with the result (a *row*) of each step.
     journal::NightJournal,
     nights::{bug_store::BugStore, past::PastNight, stored::Stored},
 };
@@ -14,6 +13,7 @@ use std::path::{Path, PathBuf};
 pub struct Results {
     /// This nightly run's own directory.
     pub folder: PathBuf,
+    /// The append-only log, with the result (a *row*) of each step.
     pub journal: NightJournal,
     /// The planned tests.
     pub matrix: Matrix,
