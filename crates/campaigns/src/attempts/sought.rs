@@ -39,8 +39,8 @@ pub(crate) struct Focus {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Cause {
-    #[default]
     /// Any finding with the same symptom counts.
+    #[default]
     Any,
     /// Only one with the same symptom that is not attributed to a known bug.
     New,
@@ -85,10 +85,10 @@ impl Sought {
         let (own, others): (Vec<_>, Vec<_>) =
             run.findings.iter().filter(stops_run).partition(|finding| sought.is(finding));
         let first_ns = own.iter().filter_map(|finding| finding.at_ns).min().unwrap_or(u64::MAX);
-        let is_earlier = |other: &&Finding| {
+        let may_come_first = |other: &&Finding| {
             other.check == judge::OPERATIONS || other.at_ns.is_some_and(|at_ns| at_ns < first_ns)
         };
-        sought.focus.runs_to_end = !failed_fast(run) && others.iter().any(is_earlier);
+        sought.focus.runs_to_end = !failed_fast(run) && others.iter().any(may_come_first);
         sought.focus.is_brief = own.iter().all(|finding| shows_while_clients_work(finding, run));
         Some(sought)
     }
@@ -142,8 +142,10 @@ impl Sought {
         let findings = &judged.findings;
         let is_complete_without_symptom = judged.workload.ended_early.is_none()
             && !findings.iter().any(|finding| self.is_like(finding));
+        if self.is_shown_by(attempt) {
+            return Validity::Invalid;
+        }
         match standing(findings) {
-            _ if self.is_shown_by(attempt) => Validity::Invalid,
             Standing::Valid | Standing::Known if is_complete_without_symptom => Validity::Valid,
             _ => Validity::Unknown,
         }
@@ -157,9 +159,8 @@ fn shows_while_clients_work(finding: &Finding, run: &Verdict) -> bool {
         // The checks after healing may have caused any other crash.
         Kind::Crash => failed_fast(run),
         _ => {
-            finding.severity == Severity::WrongData
-                && ![evidence::records::audit::NAME, judge::checks::admin::NAME]
-                    .contains(&&*finding.check)
+            let later_checks = [evidence::records::audit::NAME, judge::checks::admin::NAME];
+            finding.severity == Severity::WrongData && !later_checks.contains(&&*finding.check)
         }
     }
 }

@@ -38,11 +38,11 @@ impl Fuzzing {
         let shard = self.shard;
         // Earlier and new seeds are numbered separately, so that machines with different lists of
         // earlier failures still agree on which shard has each new seed.
-        let known = earlier.clone();
-        let fresh = (0..).zip(fresh).filter(move |(_, seed)| !known.contains(seed));
-        let seeds = (0..).zip(earlier).chain(fresh);
-        let seeds = (0..self.runs_max).zip(seeds);
-        let seeds = seeds.filter(move |(_, (place, _))| shard.has_place(*place));
-        seeds.map(|(run, (_, seed))| (run, seed))
+        let repeated = earlier.clone();
+        let fresh = (0..).zip(fresh).filter(move |(_, seed)| !repeated.contains(seed));
+        let places_and_seeds = (0..).zip(earlier).chain(fresh);
+        let all_runs = (0..self.runs_max).zip(places_and_seeds);
+        let own_runs = all_runs.filter(move |(_, (place, _))| shard.has_place(*place));
+        own_runs.map(|(run, (_, seed))| (run, seed))
     }
 }

@@ -102,7 +102,7 @@ impl Found {
     pub(crate) fn names_cause(&self) -> bool {
         self.known
             || self.identity.has_kind(Kind::Crash)
-            || self.is_crash() && self.identity.signature().is_some()
+            || (self.is_crash() && self.identity.signature().is_some())
             || findings::known::named(self.identity.as_str()).is_some()
     }
 
@@ -136,8 +136,9 @@ impl Found {
         // One explanation can cover several transaction anomalies. Unless it has a title, its name
         // describes only the first, and must not be used for the others.
         let naming = explanation.filter(|explanation| {
-            explanation.title().is_some()
-                || explanation.findings.len() == 1 && finding.check != judge::OPERATIONS
+            let is_about_this_alone =
+                explanation.findings.len() == 1 && finding.check != judge::OPERATIONS;
+            explanation.title().is_some() || is_about_this_alone
         });
         let title = finding.bug_name().or(naming.map(|explanation| &*explanation.plain_name));
         let is_declared =
@@ -171,10 +172,11 @@ impl Found {
 /// run, and that explanation supplies the component if the episode's lacks it.
 fn lead_of_episode(finding: &Finding, judged: &Verdict) -> Option<Lead> {
     let explained = judged.explained();
-    let with = |identity: &str| explained.iter().find(|own| own.findings.contains(identity));
-    let mut lead = Lead::of(with(&finding.identity)?);
+    let explanation_of =
+        |identity: &str| explained.iter().find(|own| own.findings.contains(identity));
+    let mut lead = Lead::of(explanation_of(&finding.identity)?);
     if let Some(signature) = finding.detail()
-        && let Some(crash) = with(&format!("{}/{signature}", Kind::Crash.id()))
+        && let Some(crash) = explanation_of(&format!("{}/{signature}", Kind::Crash.id()))
     {
         lead.component = lead.component.or(crash.component);
     }
@@ -208,8 +210,9 @@ fn example_lines(
 /// new bug explains why the run failed, another finding is added, such as a dead cluster.
 fn independent(findings: &[Finding]) -> Vec<&Finding> {
     let mut all: Vec<&Finding> = findings::bugs(findings).collect();
-    if standing(findings) == Standing::Failed && !all.iter().any(|finding| finding.is_new_failure())
-    {
+    let is_failure_unexplained = standing(findings) == Standing::Failed
+        && !all.iter().any(|finding| finding.is_new_failure());
+    if is_failure_unexplained {
         all.extend(
             findings
                 .iter()
@@ -224,11 +227,14 @@ fn independent(findings: &[Finding]) -> Vec<&Finding> {
             finding.kind,
         )
     });
-    let mut is_first = true;
+    let mut has_other_anomaly = false;
     all.retain(|finding| {
-        finding.bug_name().is_some()
-            || matches!(finding.kind, Kind::Episode | Kind::Crash)
-            || std::mem::take(&mut is_first)
+        if finding.bug_name().is_some() || matches!(finding.kind, Kind::Episode | Kind::Crash) {
+            return true;
+        }
+        let is_worst = !has_other_anomaly;
+        has_other_anomaly = true;
+        is_worst
     });
     all
 }

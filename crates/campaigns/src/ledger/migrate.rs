@@ -18,8 +18,8 @@ pub fn add_missing_bug(record: &mut Record, title: &str) {
 /// Completes each bug of which only the title was stored, from another record with that title.
 pub fn complete_bugs(records: &mut [Record]) {
     let all = records.iter_mut().flat_map(|record| &mut record.findings);
-    let (titles, complete): (Vec<_>, Vec<_>) = all.partition(|found| found.severity.is_none());
-    for bug in titles {
+    let (title_only, complete): (Vec<_>, Vec<_>) = all.partition(|found| found.severity.is_none());
+    for bug in title_only {
         if let Some(same) = complete.iter().find(|found| found.title == bug.title) {
             bug.clone_from(same);
         }

@@ -40,7 +40,7 @@ pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandE
     // Undo the faults that a killed tester left behind, then load the state and plan the work.
     heal::before_a_run()?;
     let nights = Nights::open(&options.out)?;
-    let mut results = open(&request, matrix, &nights)?;
+    let mut results = begin_or_resume(&request, matrix, &nights)?;
     let agenda = plan_tests(&request, &mut results, attempts.interrupt())?;
     let triage = options.triage.then(|| prepare_triage(&request, &mut results));
     outputs::write(&results)?;
@@ -59,7 +59,11 @@ pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandE
 }
 
 /// Returns the results of the nightly run that is resumed, or of a new one, with its matrix.
-fn open(request: &Request<'_>, matrix: Matrix, nights: &Nights) -> Result<Results, CampaignError> {
+fn begin_or_resume(
+    request: &Request<'_>,
+    matrix: Matrix,
+    nights: &Nights,
+) -> Result<Results, CampaignError> {
     let options = request.options;
     migrate::hide_in_saved_plans(&FailingPlans::of(nights.path()))?;
     let stored = load::with_issues(nights.path(), &options.settings.known_issues)?;

@@ -62,12 +62,12 @@ pub struct Head {
 /// The failure that is shrunk, and when it happened.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct Wanted {
+pub struct SoughtWithClue {
     pub sought: Sought,
     pub clue: Option<Clue>,
 }
 
-impl Wanted {
+impl SoughtWithClue {
     /// Returns a failure of a plan's run.
     pub fn of(sought: Sought, plan: &Plan, run: &judge::Verdict) -> Self {
         Self { clue: Clue::of(plan, run, &sought.failure), sought }
@@ -149,7 +149,11 @@ impl ShrinkStep {
 
 impl Head {
     /// The header of a new shrinking.
-    pub fn new(plan_hash: String, attempts_per_step: u32, Wanted { sought, clue }: Wanted) -> Self {
+    pub fn new(
+        plan_hash: String,
+        attempts_per_step: u32,
+        SoughtWithClue { sought, clue }: SoughtWithClue,
+    ) -> Self {
         let (wanted, focus) = (sought.failure, Some(sought.focus));
         let tool_version = env!("CARGO_PKG_VERSION").into();
         let (format, version) = (FORMAT.name.into(), FORMAT.version);
@@ -177,7 +181,7 @@ impl ShrinkJournal {
         plan: &Plan,
         source: &Path,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Wanted, CampaignError>,
+        begin: impl FnOnce() -> Result<SoughtWithClue, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let found = FORMAT.read(path)?;
         let mut plan_hash = plan::hash(&plan.to_json()?);
@@ -200,7 +204,7 @@ impl ShrinkJournal {
         found: Option<Contents<Head, ShrinkStep>>,
         plan_hash: &str,
         attempts_per_step: u32,
-        begin: impl FnOnce() -> Result<Wanted, CampaignError>,
+        begin: impl FnOnce() -> Result<SoughtWithClue, CampaignError>,
     ) -> Result<Self, CampaignError> {
         let (head, steps) = match found {
             Some(Contents { header, records }) => (migrate::head(header), records),
@@ -325,7 +329,7 @@ mod tests {
         ShrinkJournal::open(path, FORMAT.read(path)?, "aa", 3, || {
             let failure = Failure::of(&[findings::Finding::new(findings::Kind::OldValue, "", "")]);
             let sought = Sought { failure: failure.expect("a failure"), focus: Focus::default() };
-            Ok(Wanted { sought, clue: None })
+            Ok(SoughtWithClue { sought, clue: None })
         })
     }
 

@@ -30,7 +30,7 @@ use crate::{
     replay,
 };
 pub(crate) use deadline::Deadline;
-pub(crate) use journal::{ShrinkJournal, Wanted};
+pub(crate) use journal::{ShrinkJournal, SoughtWithClue};
 use judge::RunVerdict;
 use plan::Plan;
 use run::{interrupt, preflight::consent};
@@ -89,7 +89,8 @@ pub fn command(args: &Shrinking) -> Result<RunVerdict, CampaignError> {
         if run.is_dir() { run_directory::RunDirectory::at(run.into()).plan() } else { run.into() };
     let journal =
         ShrinkJournal::of_plan(&journal_file, &plan, &source, args.attempts_per_step, || {
-            let wanted = of_run.clone().zip(recorded).map(|it| Wanted::of(it.0, &plan, &it.1));
+            let wanted =
+                of_run.clone().zip(recorded).map(|it| SoughtWithClue::of(it.0, &plan, &it.1));
             wanted.map_or_else(|| first_failure(&plan, &mut runner, args.attempts_per_step), Ok)
         })?;
     let sought = journal.sought(of_run);
@@ -154,7 +155,11 @@ pub fn folder(run: &Path) -> Result<PathBuf, CampaignError> {
 }
 
 /// Executes a plan that has no recorded failure until it fails.
-fn first_failure(plan: &Plan, runner: &mut Runner, times: u32) -> Result<Wanted, CampaignError> {
+fn first_failure(
+    plan: &Plan,
+    runner: &mut Runner,
+    times: u32,
+) -> Result<SoughtWithClue, CampaignError> {
     // In virtual time every attempt is the same.
     let is_simulated = plan.config.target.capabilities().virtual_time;
     let most = if is_simulated { 1 } else { times };
@@ -182,7 +187,7 @@ fn first_failure(plan: &Plan, runner: &mut Runner, times: u32) -> Result<Wanted,
         if attempt.has_verdict() || is_simulated && judged.is_some() {
             number += 1;
         }
-        let wanted = judged.and_then(|it| Some(Wanted::of(Sought::of(it)?, plan, it)));
+        let wanted = judged.and_then(|it| Some(SoughtWithClue::of(Sought::of(it)?, plan, it)));
         attempt.discard();
         if let Some(wanted) = wanted {
             return Ok(wanted);

@@ -10,7 +10,7 @@ use crate::{
         journal::NightJournal,
         nights::past::PastNight,
     },
-    shrink::Wanted,
+    shrink::SoughtWithClue,
     statistics::Runs,
 };
 use plan::Plan;
@@ -25,7 +25,7 @@ const CASE: &str = "case.json";
 #[derive(Deserialize)]
 #[serde(rename_all = "kebab-case")]
 struct Case {
-    wanted: Wanted,
+    wanted: SoughtWithClue,
     saved: Vec<String>,
     has_reproducer: bool,
     #[serde(default)]

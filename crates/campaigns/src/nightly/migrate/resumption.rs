@@ -36,9 +36,9 @@ pub fn may_resume_matrix(nights: &Path) -> bool {
 /// Returns why a journal cannot be resumed, if it does not record its builds and programs other
 /// than the tester are involved. Those may have changed since.
 pub fn obstacle(journal: &NightJournal, tonight: &Builds) -> Option<&'static str> {
-    let has_own_programs = tonight.listed().iter().any(|build| build.program != Program::Tester)
+    let has_other_programs = tonight.listed().iter().any(|build| build.program != Program::Tester)
         || journal.header.settings.targets.iter().any(|target| !target.starts_with("embedded"));
-    (has_own_programs && has_runs_without_builds(journal))
+    (has_other_programs && has_runs_without_builds(journal))
         .then_some("an earlier release did not record which builds it tested")
 }
 

@@ -56,8 +56,9 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
     match kind {
         StepReason::SelfTest => Role::SelfTest.into(),
         StepReason::DeclaredFix => {
-            let only = (settings.targets.len() == 1).then(|| settings.target_name(0));
-            Step::new(Role::Fix { bug: part(1).into() }, &only.unwrap_or_else(|| part(2).into()))
+            let only_target = (settings.targets.len() == 1).then(|| settings.target_name(0));
+            let target = only_target.unwrap_or_else(|| part(2).into());
+            Step::new(Role::Fix { bug: part(1).into() }, &target)
         }
         StepReason::EarlierFailure => Role::EarlierFailure { issue: None }.into(),
         StepReason::KnownIssue => {
@@ -77,12 +78,12 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
         }
         StepReason::Matrix => {
             // Other labels have one value for each list in the settings. The third is the target.
-            let own =
+            let target_number =
                 settings.targets.iter().position(|target| label(&[("target", target)]) == part(2));
             let values = parts.iter().copied().map(Into::into).collect();
             Step::new(
                 Role::Cell { values },
-                &own.map_or_default(|number| settings.target_name(number)),
+                &target_number.map_or_default(|number| settings.target_name(number)),
             )
         }
         StepReason::Shard | StepReason::Situation | StepReason::NotTested => Role::Missing.into(),

@@ -18,7 +18,7 @@ use crate::{
             folders,
         },
     },
-    shrink::{JOURNAL, Wanted},
+    shrink::{JOURNAL, SoughtWithClue},
 };
 use findings::{BugId, Subject};
 use judge::Verdict;
@@ -48,7 +48,7 @@ pub fn begin(identity: &BugId, run: &RunDirectory, night: &Path) -> Result<Searc
     let folder = format!("{}.{run_id}", stem(identity));
     let path = folders::subfolder(&parent_folder(night)?, &folder)?;
     EarlierRounds::read(run.path(), &plan)?.write_run(&path, &plan)?;
-    Ok(Search { folder, wanted: Wanted::of(sought, &plan, &verdict), is_over: false })
+    Ok(Search { folder, wanted: SoughtWithClue::of(sought, &plan, &verdict), is_over: false })
 }
 
 /// Returns the folder of a search, unless its plan is gone.

@@ -18,7 +18,7 @@ use crate::{
             summarize,
         },
     },
-    shrink::Wanted,
+    shrink::SoughtWithClue,
 };
 use plan::{Plan, config::Config};
 use rand::RngExt;
@@ -105,7 +105,7 @@ fn to_old_release(root: &Path, bugs: &Bugs, night: &str) -> bool {
         let Some(Reproducer { plan: Some(stored), runs, .. }) = &bug.reproducer else { continue };
         let folder = root.join("failing-plans/triage").join(&bug.key);
         fs::create_dir_all(&folder).expect("created");
-        let wanted = Wanted { sought: sought::tests::any(), clue: None };
+        let wanted = SoughtWithClue { sought: sought::tests::any(), clue: None };
         let case = json!({"wanted": wanted, "saved": [bug.key], "has-reproducer": true, "runs": runs,
             "is-searched": true, "is-finished": true});
         for (name, contents) in [

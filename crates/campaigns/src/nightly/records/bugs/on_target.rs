@@ -55,8 +55,13 @@ impl OnTarget {
     }
 
     fn came_after(&self, build: &TestedBuild, failed: &VecDeque<TestedBuild>) -> bool {
-        build.is_later_than(failed)
-            && self.earlier.as_ref().is_none_or(|earlier| !earlier.has_part_of(build, failed))
+        if !build.is_later_than(failed) {
+            return false;
+        }
+        // Equal versions give no order, but a part that was tested before the bug showed does.
+        let has_earlier_part =
+            self.earlier.as_ref().is_some_and(|earlier| earlier.has_part_of(build, failed));
+        !has_earlier_part
     }
 
     /// Records that the `known` builds predate `build`, on which the bug has just shown.

@@ -42,19 +42,29 @@ pub fn among<'a>(
 
 /// Returns `None` if the failure cannot be this bug.
 fn fit(bug: &Bug, sighting: &Sighting, observation: &Observation) -> Option<Fit> {
-    let own = &bug.shown.found;
+    let recorded = &bug.shown.found;
     let found = &sighting.found;
-    let has_identity = own.has_identity_of(found);
-    // Declaring a known issue changes a failure's identity, but the bug must keep its record.
-    let is_newly_declared = !own.known
-        && found.covers.as_ref() == Some(&own.identity)
+
+    // The failure can be this bug in three ways. First, it has the same identity, apart from the
+    // form in which an earlier release stored it, and from whether a crash was in an episode.
+    let has_identity = recorded.has_identity_of(found);
+
+    // Second, the user has declared the bug as a known issue since it last showed. The failure then
+    // has the issue's identity, and its former one in `covers`. The bug must keep its record.
+    let is_newly_declared = !recorded.known
+        && found.covers.as_ref() == Some(&recorded.identity)
         && bug.shown.last.night != observation.at.night;
-    let is_symptom =
-        bug.symptoms.contains_key(&found.identity) || bug.is_open() && own.is_like(found);
+
+    // Third, it is an unexcused symptom of the bug, in a run with the faults that the bug needs.
+    // While a bug is neither fixed nor excused, one transaction anomaly can stand for any other.
+    let is_listed_symptom = bug.symptoms.contains_key(&found.identity);
+    let resembles_bug = is_listed_symptom || (bug.is_open() && recorded.is_like(found));
     let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
-    let can_be = has_identity || is_newly_declared || is_symptom && has_trigger && !found.known;
-    can_be.then(|| Fit {
-        is_exact: has_identity && own.covers == found.covers || is_newly_declared,
+    let is_symptom = resembles_bug && has_trigger && !found.known;
+
+    let can_be_this_bug = has_identity || is_newly_declared || is_symptom;
+    can_be_this_bug.then(|| Fit {
+        is_exact: (has_identity && recorded.covers == found.covers) || is_newly_declared,
         has_identity,
         is_own_plan: sighting.repeats.as_ref() == Some(&bug.key),
         is_unfixed: bug.fixed().is_none(),

@@ -6,7 +6,7 @@
 
 use crate::{
     CampaignError, attempts::Sought, earlier_rounds::EarlierRounds, ledger::actions_of,
-    shrink::Wanted,
+    shrink::SoughtWithClue,
 };
 use plan::Plan;
 use serde::{Deserialize, Serialize};
@@ -41,13 +41,15 @@ pub struct StoredPlan {
 pub struct Search {
     /// The name of its folder in `failing-plans/triage/`.
     pub folder: String,
-    /// The failure that `shrink` must preserve, with hints about its cause.
-    pub wanted: Wanted,
+    /// The failure that `shrink` must preserve, and a clue to when it happened. A [`StoredPlan`]
+    /// keeps only the failure.
+    pub wanted: SoughtWithClue,
     /// True once there is no further step to try.
     pub is_over: bool,
 }
 
 impl StoredPlan {
+    /// Returns the stored form of a plan that `search` has found, with the rounds before it.
     pub fn of(
         plan: &Plan,
         earlier: &EarlierRounds,
@@ -71,9 +73,9 @@ impl StoredPlan {
     /// Returns its plan, and the rounds that run before that.
     pub(crate) fn parsed(&self) -> Result<(Plan, EarlierRounds), CampaignError> {
         let damaged = |why| CampaignError::Malformed(format!("its reproducer is damaged: {why}"));
-        let parsed = |value: &Value| Plan::parse(value.to_string().as_bytes()).map_err(damaged);
-        let plan = parsed(&self.plan)?;
-        let rounds = self.rounds.iter().map(|(number, round)| Ok((*number, parsed(round)?)));
+        let parse = |value: &Value| Plan::parse(value.to_string().as_bytes()).map_err(damaged);
+        let plan = parse(&self.plan)?;
+        let rounds = self.rounds.iter().map(|(number, round)| Ok((*number, parse(round)?)));
         let rounds = rounds.collect::<Result<_, CampaignError>>()?;
         let earlier = EarlierRounds::of(rounds, &plan).map_err(damaged)?;
         Ok((plan, earlier))

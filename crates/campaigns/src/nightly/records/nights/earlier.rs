@@ -24,9 +24,10 @@ impl Earlier {
     pub fn of(nights: &[PastNight]) -> Self {
         // A stored history covers only the nights before its own. So take the newest one, and add
         // the rows of its night and of all later ones.
-        let last = nights.iter().rposition(|night| night.history.is_some());
-        let mut history = last.and_then(|place| nights[place].history.clone()).unwrap_or_default();
-        let (summed_up, later) = nights.split_at(last.unwrap_or_default());
+        let last_with_history = nights.iter().rposition(|night| night.history.is_some());
+        let mut history =
+            last_with_history.and_then(|place| nights[place].history.clone()).unwrap_or_default();
+        let (summed_up, later) = nights.split_at(last_with_history.unwrap_or_default());
         migrate::complete_history(&mut history, summed_up);
         for night in later {
             history.add(&night.rows);
@@ -49,10 +50,10 @@ impl Earlier {
     }
 
     /// Returns a row that stands for the wanted self-test, if the same binary has passed one that is
-    /// at least as thorough, and none has failed since.
+    /// at least as thorough, and every one since.
     pub fn reusable(&self, wanted: &SelfTested) -> Option<Record> {
-        let all = self.self_tests.iter().rev();
-        let (row, _) = all
+        let newest_first = self.self_tests.iter().rev();
+        let (row, _) = newest_first
             .filter_map(|row| Some((row, row.self_tested.as_ref()?)))
             .filter(|(_, tested)| tested.binary == wanted.binary)
             .take_while(|(row, _)| row.outcome == RunOutcome::Valid)

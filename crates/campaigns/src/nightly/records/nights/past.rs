@@ -25,7 +25,7 @@ use histories::Shard;
 use plan::config::ServerSetting;
 use std::{collections::BTreeSet, path::Path};
 
-/// The number of earlier nightly runs that are read and shown.
+/// The number of earlier nightly runs that are shown. [`PastNight::recent`] may read more.
 pub const RECENT_NIGHTS: usize = 30;
 
 /// An earlier nightly run, whether or not it came to its end.
@@ -52,24 +52,26 @@ pub struct PastNight {
 impl PastNight {
     /// Reads the recent nights of a folder, oldest first, and names the files that it had to skip.
     /// With `before`, the night of that name and later ones are left out.
+    ///
+    /// It stops after [`RECENT_NIGHTS`] nights if one of them has the history of tests. Otherwise it
+    /// reads on until one has, through at most [`REMEMBERED_NIGHTS`] directories.
     pub fn recent(nights: &Path, before: Option<&str>) -> (Vec<Self>, Vec<String>) {
         let mut all = Vec::<Self>::new();
         let mut damaged = Vec::new();
         let is_earlier = |night: &Path| before.is_none_or(|before| *name_of(night) < *before);
         for folder in newest_first(nights).filter(|night| is_earlier(night)).take(REMEMBERED_NIGHTS)
         {
-            // Read beyond the usual number only to find a night that has the history of tests.
             if all.len() >= RECENT_NIGHTS && all.iter().any(|night| night.history.is_some()) {
                 break;
             }
             let summary = Summary::read(&folder);
             let name = name_of(&folder);
-            let is_damaged =
+            let is_summary_damaged =
                 summary.is_none() && folder.join(summary::FILE).symlink_metadata().is_ok();
             let night = Self::of(&folder, summary);
             if night.is_none() {
                 damaged.push(format!("skipped the night {name}: its files are damaged or foreign"));
-            } else if is_damaged {
+            } else if is_summary_damaged {
                 damaged
                     .push(format!("skipped {name}/{}, which is damaged or foreign", summary::FILE));
             }

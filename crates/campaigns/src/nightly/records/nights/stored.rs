@@ -7,7 +7,7 @@ use super::{bug_store::BugStore, past::PastNight};
 pub struct Stored {
     /// The recent nights, oldest first.
     pub past: Vec<PastNight>,
-    /// The record of each bug that they found.
+    /// The record of each bug, also of those that only older nights showed.
     pub store: BugStore,
     /// A sentence about each file that had to be skipped.
     pub notes: Vec<String>,
