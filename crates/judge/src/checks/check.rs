@@ -67,11 +67,11 @@ pub(crate) struct Outcome<R = ()> {
     pub warnings: Vec<Warning>,
     /// The number of things checked, by kind, such as `timestamps`.
     pub covered: BTreeMap<String, u64>,
-    /// The results of the goals that this check reports on. A goal (`Requested`) is something that
-    /// the user asked the run to test, such as a kind of fault.
-    pub results: Vec<Requested>,
-    /// A replacement for [`Facts::requests`], if it corrects the results of earlier checks.
-    pub corrected_results: Option<Vec<Requested>>,
+    /// The goals that this check reports on, each with its result. A goal (`Requested`) is
+    /// something that the user asked the run to test, such as a kind of fault.
+    pub goals: Vec<Requested>,
+    /// A replacement for [`Facts::goals`], if this check corrects the results of earlier checks.
+    pub corrected_goals: Option<Vec<Requested>>,
     pub report: R,
 }
 
@@ -99,9 +99,9 @@ impl Outcome {
 
 impl<R> Outcome<R> {
     pub(super) fn map_report<S>(self, convert: impl FnOnce(R) -> S) -> Outcome<S> {
-        let Self { findings, claims, warnings, covered, results, corrected_results, report } = self;
+        let Self { findings, claims, warnings, covered, goals, corrected_goals, report } = self;
         let report = convert(report);
-        Outcome { findings, claims, warnings, covered, results, corrected_results, report }
+        Outcome { findings, claims, warnings, covered, goals, corrected_goals, report }
     }
 }
 

@@ -84,13 +84,15 @@ impl Premise {
 
 /// Returns the period in which a process that exited on its own counts as gone.
 pub(crate) fn absence(exit: &EndedByItself, restarts_stores: bool) -> Absence {
-    let gone_for_ns = match exit.diagnosis.as_ref().and_then(|it| it.repair.as_ref()) {
+    let repair = exit.diagnosis.as_ref().and_then(|diagnosis| diagnosis.repair.as_ref());
+    let gone_for_ns = match repair {
         Some(_) => REPAIR_TAKES_NS,
         None if restarts_stores => RESTART_TAKES_NS,
         None => u64::MAX,
     };
     // `at_ns` is when the exit was noticed. The process may have stopped serving before that.
     let lag_ns = if exit.is_machine_trouble() { NOTICED_WITHIN_NS } else { CRASH_TAKES_NS };
-    let since_ns = (exit.at_ns.saturating_sub(lag_ns), exit.at_ns);
-    Absence::exited(&exit.process, exit.store, since_ns, exit.at_ns.saturating_add(gone_for_ns))
+    let stopped_between_ns = (exit.at_ns.saturating_sub(lag_ns), exit.at_ns);
+    let back_by_ns = exit.at_ns.saturating_add(gone_for_ns);
+    Absence::exited(&exit.process, exit.store, stopped_between_ns, back_by_ns)
 }

@@ -26,14 +26,16 @@ pub(crate) struct Facts<'a> {
     /// True if the run restarts a crashed store and continues.
     pub restarts_stores: bool,
 
-    /// The findings of the earlier checks that count towards the verdict.
+    /// The findings of the earlier checks that no excuse has dismissed. They include leaks, which
+    /// do not affect the result.
     pub findings: &'a [Finding],
     /// Their findings that an excuse, such as a server's exit, has dismissed.
     pub excused: &'a [Finding],
     /// The evidence that each earlier check had to see, and how much it checked.
     pub coverage: &'a [Coverage],
-    /// The results so far of the run's goals: the things that the user asked it to test.
-    pub requests: &'a [Requested],
+    /// The goals that the earlier checks reported on, each with its result. A goal is something
+    /// that the user asked the run to test.
+    pub goals: &'a [Requested],
     /// The report of a search of episodes (short generated test cases), once its check has
     /// finished.
     pub interleavings: Option<&'a Interleavings>,

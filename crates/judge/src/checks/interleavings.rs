@@ -121,7 +121,7 @@ impl Check for InterleavingFinder {
         let found = reports.iter().map(claim).chain(gap(self.ended.as_ref()).map(Claim::from));
         let totals = self.ended.clone().unwrap_or_default().totals;
         let mut outcome = Outcome::claiming(found).covering("episodes", totals.episodes);
-        outcome.results.extend(totals.used_paths().map(|path| path_result(path, &reports)));
+        outcome.goals.extend(totals.used_paths().map(|path| path_result(path, &reports)));
         outcome.with_report(Some(Interleavings { totals, findings: reports }))
     }
 }

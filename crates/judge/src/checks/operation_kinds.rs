@@ -26,8 +26,8 @@ pub(crate) fn result_name(request: &str) -> &str {
 
 /// Returns the history's name for the operations of a goal. Each mode of transaction is a goal of
 /// its own, but the history calls them all `txn`.
-pub(crate) fn operation_name(kind: &str) -> &str {
-    match kind {
+pub(crate) fn operation_name(goal: &str) -> &str {
+    match goal {
         "optimistic txn" | "pessimistic txn" | "read-only txn" | "stale read-only txn" => "txn",
         other => other,
     }

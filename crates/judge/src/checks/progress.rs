@@ -67,7 +67,7 @@ impl Check for LivenessCheck {
             };
             claims.push(Claim::new(finding, premises()));
         }
-        Outcome { claims, results, ..Outcome::of(unusable) }
+        Outcome { claims, goals: results, ..Outcome::of(unusable) }
             .covering("regions served", liveness.served_regions)
             .covering("checks after healing", liveness.passed.len() as u64)
             .covering("failovers", liveness.failover().map_or(0, |it| it.count))

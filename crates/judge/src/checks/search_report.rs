@@ -15,7 +15,8 @@ pub struct Interleavings {
     /// recorded them.
     #[serde(flatten)]
     pub totals: Totals,
-    /// The findings: those of unknown cause first, and then the worst first.
+    /// The findings. After all checks have finished, `excuses::causes` sorts them: leaks last, then
+    /// known bugs after the others, then the worst first. A check sees them before that sort.
     pub findings: Vec<FindingReport>,
 }
 

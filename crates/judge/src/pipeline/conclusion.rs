@@ -40,25 +40,25 @@ pub(super) fn conclude(
     for check in checks {
         let name = check.name();
         let obliged = check.obliged(header);
-        let Outcome { findings, mut claims, warnings, covered, results, corrected_results, report } =
+        let Outcome { findings, mut claims, warnings, covered, goals, corrected_goals, report } =
             check.finish(&facts(&verdict, &stage, traffic));
 
         // Store the parts of the outcome that no excuse applies to.
         if let Some(report) = report {
             verdict.reports.store(report);
         }
-        if let Some(corrected) = corrected_results {
+        if let Some(corrected) = corrected_goals {
             verdict.requests = corrected;
         }
-        verdict.requests.extend(results);
+        verdict.requests.extend(goals);
         verdict.warnings.extend(warnings);
 
-        // Add the findings, with their excuses. A leak of space does not change the verdict, so a
-        // check that found only leaks must still have covered something.
+        // Add the findings, with their excuses. A leak does not change the verdict, so a check that
+        // found only leaks must still have covered something.
         claims.extend(findings.into_iter().map(Claim::from));
-        let is_silent = claims.iter().all(|claim| claim.finding.severity == Severity::Leak)
-            && covered.values().all(|count| *count == 0);
-        if is_silent && let Some(evidence) = obliged {
+        let found_nothing = claims.iter().all(|claim| claim.finding.severity == Severity::Leak);
+        let saw_no_evidence = found_nothing && covered.values().all(|count| *count == 0);
+        if saw_no_evidence && let Some(evidence) = obliged {
             claims.push(missing_evidence(name, evidence));
         }
         stage.admit(name, claims, &mut verdict);
@@ -85,7 +85,7 @@ fn facts<'a>(verdict: &'a Verdict, stage: &Stage<'a>, traffic: &'a Traffic) -> F
         findings: &verdict.findings,
         excused: &verdict.excused,
         coverage: &verdict.checks,
-        requests: &verdict.requests,
+        goals: &verdict.requests,
         interleavings: verdict.reports.interleavings.as_ref(),
         liveness: verdict.reports.liveness.as_ref(),
     }

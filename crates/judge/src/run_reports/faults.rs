@@ -64,7 +64,8 @@ impl Report for NemesisReport {
         let Self { faults, leaders, coverage, region_service, excessive_drift, foreign: _ } = next;
         let room = FAULTS_MAX.saturating_sub(self.faults.len());
         let numbered = || faults.iter().take(room).zip(part.first_fault..);
-        self.faults.extend(numbered().map(|(fault, number)| moved(fault, number, part.begin_ns)));
+        let kept = numbered().map(|(fault, number)| in_whole_run(fault, number, part.begin_ns));
+        self.faults.extend(kept);
         self.leaders.merge(leaders);
         self.coverage.merge(coverage);
         self.excessive_drift = self.excessive_drift.max(*excessive_drift);
@@ -81,7 +82,7 @@ impl Report for NemesisReport {
 
 /// Returns a part's fault with its number and times in the whole run. A run can last for days, so
 /// to save space this drops the fault's effects, and all but the first of its leader moves.
-fn moved(fault: &FaultJudged, number: u64, offset_ns: u64) -> FaultJudged {
+fn in_whole_run(fault: &FaultJudged, number: u64, offset_ns: u64) -> FaultJudged {
     let mut fault = fault.clone();
     let seen = &mut fault.seen;
     seen.fault = number;

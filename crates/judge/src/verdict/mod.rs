@@ -79,7 +79,8 @@ json_fields! {
         pub excused: Vec<Finding> => Optional("excused"),
         /// For each check, the evidence that the run had to record for it, and how much it checked.
         pub checks: Vec<Coverage> => Optional("checks"),
-        /// Everything that the run was asked to test, each with its result.
+        /// The goals: everything that the run was asked to test, each with its result. These are
+        /// the user's requests, not RPCs.
         pub requests: Vec<Requested> => Optional("requests"),
         /// The checks' own reports.
         pub reports: Reports => Inline,
@@ -138,13 +139,15 @@ impl Verdict {
         self.vacuous = self.has_gap();
         self.derive_warnings();
         self.reasons.clone_from(&self.checked.reasons);
-        // A leak of space does not affect the result, so it is no reason. The consistency checker's
-        // findings are already in `checked.reasons`, unless they come from a part.
         for finding in &self.findings {
-            let checker_has_reason = finding.check == OPERATIONS && finding.part.is_none();
-            if finding.severity != Severity::Leak && !checker_has_reason {
-                self.reasons.push(finding.reason());
+            // A leak does not affect the result, so it is no reason.
+            let is_leak = finding.severity == Severity::Leak;
+            // `checked.reasons` has the consistency checker's findings, except those of a part.
+            let is_already_listed = finding.check == OPERATIONS && finding.part.is_none();
+            if is_leak || is_already_listed {
+                continue;
             }
+            self.reasons.push(finding.reason());
         }
         self
     }

@@ -23,8 +23,11 @@ impl Verdict {
     /// Says why a required audit decided nothing: no part examined anything, or one ended without a
     /// result. Returns `None` if no audit was required, or if it passed or failed.
     pub fn undecided_audit(&self) -> Option<String> {
-        // Return `None` unless the header required an audit.
-        self.checks.iter().find(|coverage| coverage.check == audit::NAME)?.obliged.as_ref()?;
+        let coverage = self.checks.iter().find(|coverage| coverage.check == audit::NAME);
+        let is_required = coverage.is_some_and(|coverage| coverage.obliged.is_some());
+        if !is_required {
+            return None;
+        }
         let findings = || self.findings.iter().filter(|finding| finding.check == audit::NAME);
         if findings().any(|finding| finding.severity.is_failure()) {
             return None;
@@ -32,7 +35,9 @@ impl Verdict {
         let undecided = findings().find(|finding| finding.severity == Severity::Undecided);
         let undecided = undecided.map(|finding| &finding.sentence);
         let report = self.reports.audit.as_ref();
-        if report.is_some_and(|report| report.passed.values().any(|count| *count > 0)) {
+        let examined_something =
+            report.is_some_and(|report| report.passed.values().any(|count| *count > 0));
+        if examined_something {
             return undecided.cloned();
         }
         // No part examined anything, so give the best reason that the verdict has.

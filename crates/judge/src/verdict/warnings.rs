@@ -57,15 +57,25 @@ fn of_liveness(liveness: &Liveness) -> Vec<Warning> {
 /// Returns a warning if the finding is an administrative change that PD lost without violating a
 /// guarantee.
 fn of_lost_change(finding: &Finding) -> Option<Warning> {
-    let is_leak_of_admin = finding.check == admin::NAME
-        && finding.severity == Severity::Leak
-        && finding.part.is_none();
-    if finding.name != episodes::admin::UNPROMISED_LOSS && !is_leak_of_admin {
+    if !is_permitted_loss(finding) {
         return None;
     }
     let advice = "see whether PD's logs show an election at that time; without one, report it as a \
                   bug of PD";
     Some(Warning::new(admin::NAME, &finding.name, &finding.sentence, advice))
+}
+
+/// Returns true if the finding is a change that PD may lose, because it does not order concurrent
+/// changes.
+fn is_permitted_loss(finding: &Finding) -> bool {
+    if finding.name == episodes::admin::UNPROMISED_LOSS {
+        return true;
+    }
+    // Such a loss is the admin check's only finding of the mildest severity, `Leak`, so that
+    // identifies it under any other name. In a long run's merged verdict, only the name counts.
+    let is_mildest_of_admin = finding.check == admin::NAME && finding.severity == Severity::Leak;
+    let is_of_unsplit_run = finding.part.is_none();
+    is_mildest_of_admin && is_of_unsplit_run
 }
 
 /// Warns of requests that succeeded while their region may have lacked a majority.

@@ -84,12 +84,12 @@ impl Check for ClientCheck {
                 claims::of_attempts(totals.client.as_deref(), &totals.attempts)
             });
             let absent = |_| result(Status::NotTested, "its recovery was not recorded");
-            let results = Vec::from_iter(self.obliged(facts.header).map(absent));
-            return Outcome { results, ..Outcome::claiming(claims) };
+            let goals = Vec::from_iter(self.obliged(facts.header).map(absent));
+            return Outcome { goals, ..Outcome::claiming(claims) };
         };
         if report.recovery == Recovery::OwnClient {
             let claims = claims::of_attempts(None, &report.requests);
-            return Outcome { results: operation_results(report), ..Outcome::claiming(claims) };
+            return Outcome { goals: operation_results(report), ..Outcome::claiming(claims) };
         }
 
         let client = &*report.client;
@@ -112,10 +112,10 @@ impl Check for ClientCheck {
             let reason = "the client program does not support it";
             Requested::new(Topic::Operation, name, Status::NotTested, reason)
         });
-        let results = [own].into_iter().chain(operation_results(report)).chain(lacking).collect();
-        let mut outcome = Outcome { results, ..Outcome::claiming(all) }.covering("clients", 1);
+        let goals = [own].into_iter().chain(operation_results(report)).chain(lacking).collect();
+        let mut outcome = Outcome { goals, ..Outcome::claiming(all) }.covering("clients", 1);
         if surest.is_some_and(|(streak, _)| streak.doubt.is_none()) {
-            outcome.corrected_results = Some(with_failed_failover(facts.requests.to_vec()));
+            outcome.corrected_goals = Some(with_failed_failover(facts.goals.to_vec()));
         }
         outcome
     }

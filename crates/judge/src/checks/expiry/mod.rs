@@ -235,7 +235,7 @@ impl Check for ExpiryCheck {
             let untested = vacuous(format!("expiry was not tested: {detail}"));
             outcome.claims.push(Claim::new(untested, [Premise::Healthy]));
         }
-        outcome.results.push(Requested::new(Topic::Setting, NAME, status, detail));
+        outcome.goals.push(Requested::new(Topic::Setting, NAME, status, detail));
         outcome
     }
 }

@@ -202,7 +202,7 @@ impl MajorityCheck {
             ),
             None => None,
         };
-        outcome.results.extend(result);
+        outcome.goals.extend(result);
         outcome
     }
 }

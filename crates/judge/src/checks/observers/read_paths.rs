@@ -66,8 +66,8 @@ pub(super) fn check(
             .extend(claim.map(|it| Claim::new(it.finding.distinguished_by(&path), it.premises)));
         let wrong = wrong_read(report, &path, client, facts).map(|it| (Status::Failed, it));
         let (status, detail) = wrong.unwrap_or((status, detail));
-        outcome.results.push(Requested::new(Topic::ReadPath, path, status, detail));
-        outcome.results.extend(lacking.into_iter().map(|call| {
+        outcome.goals.push(Requested::new(Topic::ReadPath, path, status, detail));
+        outcome.goals.extend(lacking.into_iter().map(|call| {
             Requested::new(Topic::ReadPath, call, Status::NotTested, "missing from this build")
         }));
     }

@@ -76,7 +76,7 @@ impl Check for RequestCheck {
             asks.extend(self.operations.asks());
         }
         substitutes::note_untested(&mut asks, facts.header, &self.operations);
-        let mut results = facts.requests.to_vec();
+        let mut results = facts.goals.to_vec();
         let mut lacks = Vec::new();
         // A setting applies to the whole run. Faults and operations are marked once it is explained.
         let has_failed = facts.findings.iter().any(|it| it.severity.is_failure());
@@ -118,7 +118,7 @@ impl Check for RequestCheck {
             unmet.extend(self.operations.fruitless());
         }
         let outcome = Outcome::claiming(unmet.into_iter().map(claim));
-        Outcome { corrected_results: Some(results), ..outcome }
+        Outcome { corrected_goals: Some(results), ..outcome }
             .covering(REQUESTS, tested as u64)
             .with_report(lacks)
     }

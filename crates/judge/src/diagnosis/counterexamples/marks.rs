@@ -1,7 +1,7 @@
 //! Corrects which transaction is marked with `✗` in the text drawing of a transaction anomaly.
 //!
-//! The checker marks the first transaction that missed a write, but that one may have been right to
-//! miss it. The failure's explanation knows which transactions broke a rule of the transaction
+//! The checker marks the transaction that it finds most to blame, but that one may have followed
+//! the transaction protocol. The failure's explanation knows which transactions broke a rule of the
 //! protocol, so the mark moves to one of those.
 
 use crate::Verdict;
@@ -20,8 +20,9 @@ pub(crate) fn move_to_wrong_transactions(verdict: &mut Verdict) {
     for Anomalous { counterexample, drawn, .. } in &mut transactions.anomalies {
         let operations = &counterexample.operations;
         let index = wrong.iter().find_map(|event| operations.iter().position(|own| own == event));
-        // `about` is the operation that the checker marked.
-        if index.map(|index| operations[index]) != counterexample.about {
+        let to_mark = index.map(|index| operations[index]);
+        let marked_by_checker = counterexample.about;
+        if to_mark != marked_by_checker {
             counterexample.drawing = draw_with_mark(drawn, index);
         }
     }
