@@ -41,8 +41,8 @@ pub fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     let fuzzing = args.fuzzing()?;
     let mut fixes = Vec::new();
     for bug in &args.fixed {
-        let requested = test_flags::reproducer(bug, &fuzzing.space.target);
-        fixes.push(Fix::new(bug, &fuzzing.space, None, fuzzing.seed, requested.as_ref())?);
+        let reproducer = test_flags::reproducer(bug, &fuzzing.space.target);
+        fixes.push(Fix::new(bug, &fuzzing.space, None, fuzzing.seed, reproducer.as_ref())?);
     }
     ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
         (Some(seeds), _) => fuzz::compare(&fuzzing, seeds),

@@ -29,16 +29,16 @@ pub fn removes_replicas(fault: &Fault) -> bool {
 /// sets to false on every store. Such a bug cannot excuse a failure of the run.
 pub fn switched_off(config: &Config) -> Vec<String> {
     let TargetConfig::Binaries(programs) = &config.target else { return Vec::new() };
-    let is_off = |key: &str, store| {
-        let random = programs.stress_groups().iter().flat_map(|group| &group.settings);
-        let settings = random.chain(&programs.settings).filter(|setting| setting.key() == key);
-        let last_for = |servers| settings.clone().rfind(|setting| setting.servers() == servers);
+    let is_off_on_store = |key: &str, store| {
+        let from_stress = programs.stress_groups().iter().flat_map(|group| &group.settings);
+        let of_key = from_stress.chain(&programs.settings).filter(|setting| setting.key() == key);
+        let last_for = |servers| of_key.clone().rfind(|setting| setting.servers() == servers);
         // A store's own setting overrides one for all stores, and among equals the last wins.
         let effective = last_for(Servers::Store(store)).or_else(|| last_for(Servers::Stores));
         effective.is_some_and(|setting| setting.value().as_bool() == Some(false))
     };
     let is_off_everywhere =
-        |key: &&str| (1..=config.cluster.stores).all(|store| is_off(key, store));
+        |key: &&str| (1..=config.cluster.stores).all(|store| is_off_on_store(key, store));
     let needed: BTreeSet<&str> = REGISTRY.iter().flat_map(KnownBug::settings).collect();
     needed.into_iter().filter(is_off_everywhere).map(str::to_owned).collect()
 }

@@ -56,16 +56,17 @@ impl BugId {
 
     /// Returns true if a later failure counts as this bug.
     pub fn matches(&self, later: &Self, leeway: &[Leeway]) -> bool {
-        let is_allowed = |leeway: &Leeway| match leeway {
+        let covers_difference = |leeway: &Leeway| match leeway {
             Leeway::AnyDetail => {
-                self.kind.is_some() && self.kind == later.kind && self.detail().is_none()
+                let is_bare_kind = self.kind.is_some() && self.detail().is_none();
+                is_bare_kind && self.kind == later.kind
             }
             Leeway::AnyAnomaly => self.has_kind(Kind::Isolation) && later.has_kind(Kind::Isolation),
             Leeway::CrashInEpisode => {
                 self.signature().is_some() && self.signature() == later.signature()
             }
         };
-        self == later || leeway.iter().any(is_allowed)
+        self == later || leeway.iter().any(covers_difference)
     }
 
     /// Returns true if it is a symptom of this kind.

@@ -30,7 +30,8 @@ pub(crate) struct Results {
     pub(crate) unchecked: Vec<Unchecked>,
     /// The required checks that turned out not to apply. They are not gaps.
     pub(crate) skipped: Vec<Unchecked>,
-    /// Replaces the list of required checks in histories of earlier releases, which have none.
+    /// Replaces the list of required checks in histories of earlier releases, which have none. In
+    /// any history, it also tells which checks an interruption skipped.
     inferred: InferredChecks,
 }
 
@@ -39,8 +40,8 @@ impl Results {
         self.inferred.observe(event);
     }
 
-    /// One sentence for each gap. `abandoned` has the regions that the run gave up probing, each
-    /// with true if its outage exceeded a bound.
+    /// Returns one sentence for each gap. `abandoned` has the regions that the run gave up probing,
+    /// each with true if its outage exceeded a bound.
     pub(crate) fn gaps(
         &self,
         setup: &Setup,
@@ -50,14 +51,16 @@ impl Results {
         // A check that failed has a result, and explains why those that depend on it have none.
         let failed_waits = waits.iter().filter(|(wait, _)| wait.missing.is_some());
         let mut failed: Vec<Check> = failed_waits.map(|(wait, _)| wait.check).collect();
-        if abandoned.iter().any(|(_, is_late)| *is_late) {
+        if abandoned.iter().any(|(_, exceeded_bound)| *exceeded_bound) {
             failed.push(Check::Service);
         }
         let abandoned_region = abandoned.first().map(|(region, _)| *region);
 
         let mut gaps = Vec::new();
         for check in self.required(setup) {
-            if failed.iter().any(|other| *other == check || depends_on(check, *other)) {
+            let has_failed = failed.contains(&check);
+            let follows_failure = failed.iter().any(|other| depends_on(check, *other));
+            if has_failed || follows_failure {
                 continue;
             }
             if let Some(cause) = self.why_unfinished(check, waits, abandoned_region) {
@@ -67,6 +70,8 @@ impl Results {
         gaps
     }
 
+    /// Returns the checks that must have a result: the listed or inferred ones without the
+    /// `skipped`, plus the `unchecked`.
     fn required(&self, setup: &Setup) -> Vec<Check> {
         let mut required = setup.required.clone().unwrap_or_else(|| self.inferred.required());
         required.retain(|check| self.skipped.iter().all(|skipped| skipped.check != *check));
@@ -76,7 +81,7 @@ impl Results {
         required
     }
 
-    /// Returns `None` if the check has a result.
+    /// Returns why a check has no result, or `None` if it has one or an interruption skipped it.
     fn why_unfinished(
         &self,
         check: Check,
@@ -94,6 +99,7 @@ impl Results {
             (_, _, Some(region)) => {
                 Some(format!("the run gave up on region {region} before a bound applied"))
             }
+            // The result of the service check is the number of regions that served.
             (Check::Service, Some(0), _) => Some("no region was probed after healing".into()),
             (Check::Service, Some(_), _) => None,
             _ if self.inferred.was_skipped(check) => None,

@@ -56,6 +56,10 @@ impl InferredChecks {
     /// skipped the final probes of the service without recording that, and also all waits if a
     /// store was lost.
     pub(crate) fn was_skipped(&self, check: Check) -> bool {
-        self.is_interrupted && (check == Check::Service || self.loses_store)
+        if !self.is_interrupted {
+            return false;
+        }
+        let skips_all_waits = self.loses_store;
+        check == Check::Service || skips_all_waits
     }
 }

@@ -57,7 +57,8 @@ impl Plan {
     fn allows_consistency_check(&self) -> bool {
         // All rounds on a long-lived cluster have the same settings, whatever their workloads.
         let suits_workload = self.is_round() || self.config.workload.replicas_stay_identical();
-        self.traits().runs_workload() && self.config.liveness.idle_regions == 0 && suits_workload
+        let has_idle_regions = self.config.liveness.idle_regions != 0;
+        self.traits().runs_workload() && suits_workload && !has_idle_regions
     }
 
     /// Returns the server settings that the tester adds, in the order in which they are applied.
@@ -91,12 +92,15 @@ impl Plan {
         settings
     }
 
-    /// Returns true if PD's timers may be shortened. They stay as they are if liveness bounds may
-    /// be computed from them, or if the user has PD settings that could conflict with shorter ones.
+    /// Returns true if a single PD's timers may be shortened. They stay as they are if liveness
+    /// bounds may be computed from them, or if the user has PD settings that could conflict.
     fn allows_fast_pd_election(&self) -> bool {
         let user_settings = self.config.target.settings();
         let configures_pd = user_settings.iter().any(|setting| setting.servers() == Servers::Pd);
-        !self.traits().allows_liveness && self.config.cluster.pds == 1 && !configures_pd
+        if self.traits().allows_liveness || configures_pd {
+            return false;
+        }
+        self.config.cluster.pds == 1
     }
 }
 

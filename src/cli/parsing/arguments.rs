@@ -17,8 +17,8 @@ use text::escaped;
 /// Why a list of arguments was rejected.
 #[derive(Debug)]
 pub enum UsageError {
-    /// clap rejected it. `is_harmless` is false if the error may quote a control character.
-    Parser { error: clap::Error, is_harmless: bool },
+    /// clap rejected it. `is_printable` is false if the error may quote a control character.
+    Parser { error: clap::Error, is_printable: bool },
     /// The value of a flag such as `--client-command` has several words, but no quotes.
     UnquotedCommand(Failure),
     /// One of our own rules rejected it.
@@ -48,19 +48,19 @@ pub fn parse_with<T: Into<OsString>>(
         command = help::of_all_commands(command);
         arguments.pop();
     }
-    let unparsed = command.clone();
+    let fresh_command = command.clone();
     // clap returns `--help` and `--version` as errors too. Only real errors use stderr.
-    let rejected = |error: clap::Error| {
+    let reject_or_exit = |error: clap::Error| {
         if error.use_stderr() {
-            return UsageError::of(&unparsed, &arguments, error);
+            return UsageError::of(&fresh_command, &arguments, error);
         }
         error.exit()
     };
-    let matches = command.try_get_matches_from_mut(&arguments).map_err(rejected)?;
+    let matches = command.try_get_matches_from_mut(&arguments).map_err(reject_or_exit)?;
     // Apply our own rules: no flag that the command would ignore, and no value out of bounds.
     applicable::refuse_others(&Running::of(&command, &matches)).map_err(UsageError::of_rule)?;
     bounds::command_line(&matches).map_err(UsageError::of_rule)?;
-    Cli::from_arg_matches(&matches).map_err(rejected)
+    Cli::from_arg_matches(&matches).map_err(reject_or_exit)
 }
 
 impl UsageError {
@@ -77,11 +77,11 @@ impl UsageError {
         }
         let words: Vec<_> = arguments.iter().map(|word| word.to_string_lossy()).collect();
         if words.iter().all(|word| escaped(word) == *word) {
-            return Self::Parser { error, is_harmless: true };
+            return Self::Parser { error, is_printable: true };
         }
         match command.clone().try_get_matches_from(words.iter().map(escaped)) {
-            Err(error) if error.use_stderr() => Self::Parser { error, is_harmless: true },
-            _ => Self::Parser { error, is_harmless: false },
+            Err(error) if error.use_stderr() => Self::Parser { error, is_printable: true },
+            _ => Self::Parser { error, is_printable: false },
         }
     }
 
@@ -121,8 +121,8 @@ impl UsageError {
 impl From<UsageError> for Failure {
     fn from(error: UsageError) -> Self {
         match error {
-            UsageError::Parser { error, is_harmless } => {
-                Self { has_lines: is_harmless, ..Self::usage(message(&error)) }
+            UsageError::Parser { error, is_printable } => {
+                Self { has_lines: is_printable, ..Self::usage(message(&error)) }
             }
             UsageError::UnquotedCommand(failure) | UsageError::Rule(failure) => failure,
         }

@@ -21,7 +21,7 @@ use std::{collections::BTreeMap, path::Path};
 use text::shell::shell_word;
 
 /// The axes, ordered so that whether a value is allowed depends on the axes before it.
-const DEPENDENCE: [&str; 5] = ["target", "workload", "profile", "client", "nemesis"];
+const AXIS_ORDER: [&str; 5] = ["target", "workload", "profile", "client", "nemesis"];
 const TARGET_KINDS: [&str; 5] = ["embedded", "binaries", "playground", "attach", "simulated"];
 
 /// Parses all that a nightly run on this machine needs.
@@ -32,7 +32,7 @@ pub fn for_run(options: &NightlyOptions) -> Result<ParsedSettings, CampaignError
     if settings.sweep == Some(true) && nightly::may_resume_matrix(&options.out) {
         parse_matrix(settings, Use::Running, &mut parsed)?;
     }
-    parsed.issues = settings.issue_runs().iter().map(|run| issue(settings, run)).collect();
+    parsed.issues = settings.issue_runs().iter().map(|run| parse_issue(settings, run)).collect();
     // Each bug that `--fixed` declares fixed is tested with its reproducer on every target.
     for target in &mut parsed.targets {
         let Ok(TargetPlan { plan, .. }) = &target.without_faults else { continue };
@@ -45,7 +45,7 @@ pub fn for_run(options: &NightlyOptions) -> Result<ParsedSettings, CampaignError
     // The baseline is the build with which triage compares a failure. Parsing a release installs
     // it, so it is parsed only if it will be used.
     if options.triage && !options.dry_run {
-        parsed.baseline = options.baseline.as_deref().map(baseline);
+        parsed.baseline = options.baseline.as_deref().map(parse_baseline);
     }
     Ok(parsed)
 }
@@ -54,12 +54,12 @@ pub fn for_run(options: &NightlyOptions) -> Result<ParsedSettings, CampaignError
 pub fn for_tests(settings: &NightSettings, used_for: Use) -> Result<ParsedSettings, CampaignError> {
     settings.check_size()?;
     let mut parsed = ParsedSettings {
-        targets: settings.targets.iter().map(|text| target(text, used_for)).collect(),
+        targets: settings.targets.iter().map(|text| parse_target(text, used_for)).collect(),
         ..ParsedSettings::default()
     };
     if let Some(command) = &settings.client_command {
         let flags = ["--nemesis=none", "--client-command", command].map(str::to_owned);
-        parsed.client_program = drawn(&flags, used_for).err();
+        parsed.client_program = parse_and_draw(&flags, used_for).err();
     }
     if settings.sweep != Some(true) {
         parse_matrix(settings, used_for, &mut parsed)?;
@@ -75,9 +75,9 @@ fn parse_matrix(
     let combinations = settings.combinations()?;
     for combination in &combinations {
         let flags = flags_of(&combination.values);
-        parsed.cells.push(flags.and_then(|flags| command(flags, settings, used_for)));
+        parsed.cells.push(flags.and_then(|flags| parse_command(flags, settings, used_for)));
     }
-    parsed.culprit = combinations.first().and_then(|first| culprit(&first.values, used_for));
+    parsed.culprit = combinations.first().and_then(|first| culprit_axis(&first.values, used_for));
     Ok(())
 }
 
@@ -95,7 +95,7 @@ fn flags_of(values: &[(&str, &str)]) -> Result<Vec<String>, Rejection> {
 }
 
 /// Parses the flags of one run, which gets the settings' time unless it has its own.
-fn command(
+fn parse_command(
     own_flags: Vec<String>,
     settings: &NightSettings,
     used_for: Use,
@@ -110,27 +110,27 @@ fn command(
 }
 
 /// Parses the flags of the run that reproduces a known issue, which the user has declared.
-fn issue(settings: &NightSettings, run: &IssueRun) -> Result<ParsedCommand, Rejection> {
+fn parse_issue(settings: &NightSettings, run: &IssueRun) -> Result<ParsedCommand, Rejection> {
     let mut flags = Vec::new();
     if let Some(number) = run.target {
         flags.push("--target".to_owned());
         flags.extend(words(&settings.targets[number])?);
     }
     flags.extend(words(&run.flags)?);
-    command(flags, settings, Use::Running)
+    parse_command(flags, settings, Use::Running)
 }
 
 /// Parses one target of the settings on its own, without faults.
-fn target(text: &str, used_for: Use) -> ParsedTarget {
-    let with = |more_flags: &[&str]| {
+fn parse_target(text: &str, used_for: Use) -> ParsedTarget {
+    let parse_with = |more_flags: &[&str]| {
         let mut flags = ["--nemesis", "none", "--target"].map(str::to_owned).to_vec();
         flags.extend(words(text)?);
         flags.extend(more_flags.iter().copied().map(str::to_owned));
-        drawn(&flags, used_for)
+        parse_and_draw(&flags, used_for)
     };
-    let without_faults = with(&[]);
+    let without_faults = parse_with(&[]);
     // Some flags after a target fit only a workload with transactions.
-    let usable = without_faults.clone().or_else(|_rejection| with(&["--workload", "bank"]));
+    let usable = without_faults.clone().or_else(|_rejection| parse_with(&["--workload", "bank"]));
     let config = usable.ok().map(|usable| usable.plan.config);
     ParsedTarget { without_faults, config, reproducers: BTreeMap::new() }
 }
@@ -138,7 +138,7 @@ fn target(text: &str, used_for: Use) -> ParsedTarget {
 /// Parses a baseline. It is a target as in the settings, or a version as `bisect` takes it: a
 /// directory of programs, or a release for tiup. A file or `--client-command` names an older client
 /// program instead.
-fn baseline(text: &str) -> Result<Config, Rejection> {
+fn parse_baseline(text: &str) -> Result<Config, Rejection> {
     let text = text.trim();
     let path = Path::new(text);
     let first_word = text.split_whitespace().next().unwrap_or_default();
@@ -160,28 +160,28 @@ fn baseline(text: &str) -> Result<Config, Rejection> {
         ));
     };
     let flags = [vec!["--nemesis=none".into(), "--target".into()], target].concat();
-    Ok(drawn(&flags, Use::Running)?.plan.config)
+    Ok(parse_and_draw(&flags, Use::Running)?.plan.config)
 }
 
 /// Finds the value that makes a combination impossible, and returns the number of its axis. The
 /// values are added one by one, until the whole combination's rejection appears.
-fn culprit(values: &[(&str, &str)], used_for: Use) -> Option<usize> {
-    let rejection = |axes: &[&str]| {
+fn culprit_axis(values: &[(&str, &str)], used_for: Use) -> Option<usize> {
+    let rejection_of = |axes: &[&str]| {
         let mut chosen = values.to_vec();
         chosen.retain(|(axis, _value)| axes.contains(axis));
         if !axes.contains(&"nemesis") {
             chosen.push(("nemesis", "none"));
         }
-        flags_of(&chosen).and_then(|flags| drawn(&flags, used_for)).err()
+        flags_of(&chosen).and_then(|flags| parse_and_draw(&flags, used_for)).err()
     };
-    let of_whole = rejection(&DEPENDENCE)?;
-    let last = (0..DEPENDENCE.len())
-        .find(|last| rejection(&DEPENDENCE[..=*last]).as_ref() == Some(&of_whole))?;
-    values.iter().position(|(axis, _value)| *axis == DEPENDENCE[last])
+    let whole_rejection = rejection_of(&AXIS_ORDER)?;
+    let last = (0..AXIS_ORDER.len())
+        .find(|last| rejection_of(&AXIS_ORDER[..=*last]).as_ref() == Some(&whole_rejection))?;
+    values.iter().position(|(axis, _value)| *axis == AXIS_ORDER[last])
 }
 
 /// Parses flags whose seed does not matter, and draws their plan.
-fn drawn(flags: &[String], used_for: Use) -> Result<TargetPlan, Rejection> {
+fn parse_and_draw(flags: &[String], used_for: Use) -> Result<TargetPlan, Rejection> {
     let test = test_flags::parse(flags, used_for)?;
     let plan = test.plan(test.config.seed).map_err(Rejection::because)?;
     Ok(TargetPlan { plan, options: test.options })

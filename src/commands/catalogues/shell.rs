@@ -15,9 +15,9 @@ use std::{io::Write, path::Path};
 /// directories.
 pub fn completions(args: &CompletionsArgs) -> Result<Exit, Failure> {
     let mut script = Vec::new();
-    let mut offered = offered(&defaults::command());
+    let mut offered = without_hidden(&defaults::command());
     clap_complete::generate(args.shell, &mut offered, "jepsen-tikv", &mut script);
-    let mut script = labelled(script);
+    let mut script = with_fixed_labels(script);
     match args.shell {
         Shell::Bash => script.extend(BASH_RUNS.bytes()),
         Shell::Fish => script.extend(FISH_RUNS.bytes()),
@@ -25,10 +25,10 @@ pub fn completions(args: &CompletionsArgs) -> Result<Exit, Failure> {
         // before that, and make the `if` use the wrapper.
         Shell::Zsh => {
             let text = String::from_utf8_lossy(&script);
-            let (functions, end) = text.split_at(text.rfind("\nif [").unwrap_or(text.len()));
-            let end = end.replace("    _jepsen-tikv ", "    _jepsen-tikv_runs ");
-            let end = end.replace("compdef _jepsen-tikv ", "compdef _jepsen-tikv_runs ");
-            script = [functions, ZSH_RUNS, &end].concat().into_bytes();
+            let (functions, last_if) = text.split_at(text.rfind("\nif [").unwrap_or(text.len()));
+            let last_if = last_if.replace("    _jepsen-tikv ", "    _jepsen-tikv_runs ");
+            let last_if = last_if.replace("compdef _jepsen-tikv ", "compdef _jepsen-tikv_runs ");
+            script = [functions, ZSH_RUNS, &last_if].concat().into_bytes();
         }
         _ => {}
     }
@@ -104,7 +104,7 @@ _jepsen-tikv_runs() {
 
 /// Fixes the `case` labels of the Bash script. `clap_complete` treats the hyphen in `jepsen-tikv`
 /// as a separator of subcommands there, so the labels would never match.
-fn labelled(script: Vec<u8>) -> Vec<u8> {
+fn with_fixed_labels(script: Vec<u8>) -> Vec<u8> {
     match String::from_utf8(script) {
         Ok(text) => text.replace("jepsen__subcmd__tikv", "jepsen__tikv").into_bytes(),
         Err(error) => error.into_bytes(),
@@ -112,15 +112,15 @@ fn labelled(script: Vec<u8>) -> Vec<u8> {
 }
 
 /// Returns the part of a command line that shells offer: no hidden command, and no hidden flag.
-fn offered(command: &Command) -> Command {
-    let shown = command.get_subcommands().filter(|below| !below.is_hide_set());
+fn without_hidden(command: &Command) -> Command {
+    let shown = command.get_subcommands().filter(|subcommand| !subcommand.is_hide_set());
     // Every command gets a flag for its help anyway.
     let args = command.get_arguments().filter(|arg| !arg.is_hide_set() && arg.get_id() != "help");
     Command::new(leaked(command.get_name().to_owned()))
         .about(command.get_about().cloned().unwrap_or_default())
         .version(command.get_version().map(|version| leaked(version.to_owned())))
         .args(args.cloned())
-        .subcommands(shown.map(offered))
+        .subcommands(shown.map(without_hidden))
 }
 
 /// Writes to stdout; a reader that went away early is not a failure.
@@ -142,7 +142,7 @@ mod tests {
     fn completions_know_the_names_and_no_hidden_command() {
         for shell in Shell::value_variants() {
             let mut script = Vec::new();
-            let mut command = offered(&defaults::command());
+            let mut command = without_hidden(&defaults::command());
             clap_complete::generate(*shell, &mut command, "jepsen-tikv", &mut script);
             let script = String::from_utf8(script).expect("text");
             for hidden in ["internal-", "bench-recording", "tiflash"] {

@@ -19,7 +19,7 @@ pub fn command(mut plan: Plan, runs_dir: &Path) -> Result<Exit, Failure> {
     runner.purpose = Purpose::RecordingCost;
     runner.history_segment_mib = Some(0);
     let (fitted, cluster) = runner.new_cluster(&plan, &directory)?;
-    // For this purpose, `record` returns the measurements instead of the target's troubles.
+    // For this purpose, `record` returns the measurements in place of the unhealed faults.
     let lines = cluster.record(&fitted)?;
     progress.finish();
     for line in lines {

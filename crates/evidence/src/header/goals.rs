@@ -47,6 +47,7 @@ pub enum InvalidGoals {
 impl Header {
     /// Returns the goals of the run. An imported history has none.
     pub fn goals(&self) -> Result<Vec<Ask>, InvalidGoals> {
+        // A `Field` does not keep the error of a malformed value, so parse it again to get that.
         let goals = match (self.requests.get(), self.requests.stored()) {
             (Some(goals), _) => goals.clone(),
             (None, Some(malformed)) => Vec::deserialize(malformed)?,
@@ -65,10 +66,10 @@ impl Ask {
     /// Returns a goal for each fault, kind of operation, read path (a way to read data, such as the
     /// coprocessor), bound and setting that a plan asks for.
     pub fn of_plan(plan: &Plan) -> Vec<Self> {
-        let ask = |Goal { topic, name, required, shown_by }| {
+        let to_stored = |Goal { topic, name, required, shown_by }| {
             Self::new(topic, name, shown_by).required_if(required)
         };
-        plan.goals().into_iter().map(ask).collect()
+        plan.goals().into_iter().map(to_stored).collect()
     }
 
     /// Marks a goal as untestable on the servers' build, and adds it if `goals` does not have it. A

@@ -78,7 +78,7 @@ pub struct Header {
     pub expiry_grace_ms: Field<u64>,
     /// The keys that the run promises to count while stores are paused.
     pub paused_count: Field<CountedRange>,
-    /// The run's goals. [`Self::goals`] reads them.
+    /// The run's goals, not its RPCs: `requests` is their stored name. [`Self::goals`] reads them.
     pub requests: Field<Vec<Ask>>,
     /// The operations that the tester's own (direct) client sent in place of `client`.
     pub sent_directly: Field<Vec<String>>,

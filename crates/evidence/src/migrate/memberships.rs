@@ -81,6 +81,7 @@ pub struct InferredMemberships {
 }
 
 impl Busy {
+    /// Takes the start or the end of one step. The calls must come in the order of time.
     fn note(&mut self, is_end: bool, at_ns: u64) {
         if self.open == 0 {
             self.spans.push(at_ns..u64::MAX);
@@ -94,9 +95,14 @@ impl Busy {
     }
 
     /// Returns the start of the first span that has not ended before `at_ns`, or `u64::MAX`.
-    fn next_ns(&self, at_ns: u64) -> u64 {
+    fn next_start_ns(&self, at_ns: u64) -> u64 {
         let next = self.spans.partition_point(|span| span.end < at_ns);
         self.spans.get(next).map_or(u64::MAX, |span| span.start)
+    }
+
+    /// Returns true if no step was in progress between the two times.
+    fn is_idle_between(&self, from_ns: u64, to_ns: u64) -> bool {
+        self.next_start_ns(from_ns) >= to_ns
     }
 }
 
@@ -133,9 +139,11 @@ impl InferredMemberships {
             (MaxReplicas | Merge | MoveReplica | Split, ..) => {
                 self.changes.note(is_completion, at_ns);
             }
+            // A fault is active from the invocation of its step to the completion of its undoing.
             (_, StepKind::Disturbs, false) | (_, StepKind::Restores, true) => {
                 self.disturbances.note(is_completion, at_ns);
             }
+            // A record, which may be an observation of the liveness checks.
             (_, StepKind::Unknown, true) => self.observe_liveness(step, at_ns),
             _ => {}
         }
@@ -176,22 +184,23 @@ impl InferredMemberships {
         }
     }
 
-    /// Returns the last time at which a region still had the members that it had at `reported_ns`.
+    /// Returns the last time at which a region still had the members that it had at `reported_ns`,
+    /// or `None` if no view confirms them.
     pub fn confirmed_ns(&self, members: &Membership, reported_ns: u64) -> Option<u64> {
         let from_ns = reported_ns.saturating_sub(SLACK_NS);
-        let change_ns = self.changes.next_ns(from_ns);
+        let next_change_ns = self.changes.next_start_ns(from_ns);
         let views = self.views.get(&members.region)?.range(from_ns..).take(VIEWS_MAX);
         // Stop at the next requested change, or at the first view that disagrees.
         let agreeing = views.take_while(|(at_ns, views)| {
-            **at_ns <= change_ns && views.iter().all(|view| view.agrees_with(members))
+            **at_ns <= next_change_ns && views.iter().all(|view| view.agrees_with(members))
         });
         // A view confirms the members only if no fault was active during the `LAG_NS` before it.
         // Even then, it shows the region as it was up to `LAG_NS` earlier.
-        let fresh = agreeing.filter(|(at_ns, views)| {
+        let confirming = agreeing.filter(|(at_ns, views)| {
             views.iter().any(|view| matches!(view, View::Voters { .. }))
-                && self.disturbances.next_ns(at_ns.saturating_sub(LAG_NS)) >= **at_ns
+                && self.disturbances.is_idle_between(at_ns.saturating_sub(LAG_NS), **at_ns)
         });
-        let (last_ns, _) = fresh.last()?;
+        let (last_ns, _) = confirming.last()?;
         last_ns.checked_sub(LAG_NS)
     }
 
@@ -228,6 +237,8 @@ impl InferredMemberships {
         }
     }
 
+    /// Adds the view of a step that names a region's voters. Returns them as a membership without
+    /// an epoch, if the step also has the region's key range.
     fn observe_voters(&mut self, step: &FaultEvent, at_ns: u64) -> Option<Membership> {
         let region = step.get(field::REGION)?;
         let voters = BTreeSet::from_iter(step.get(field::VOTERS)?);

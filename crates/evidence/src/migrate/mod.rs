@@ -57,10 +57,10 @@ pub(crate) fn header(header: &mut Header) {
 
 /// Returns a goal for each planned fault. It is required if the user named the fault.
 fn goals_of_faults(header: &Header) -> Vec<Ask> {
-    let named = header.nemesis.items();
+    let named_by_user = header.nemesis.items();
     let goal = |name: &String| {
         Ask::new(Topic::Fault, name, Evidence::Fault(name.clone()))
-            .required_if(named.contains(name))
+            .required_if(named_by_user.contains(name))
     };
     let planned = header.planned.stored().and_then(Value::as_object);
     planned.iter().flat_map(|counts| counts.keys()).take(GOALS_MAX).map(goal).collect()

@@ -51,11 +51,12 @@ impl PathResults {
         let clients: BTreeMap<&str, ClientId> = sentences.flat_map(clients_of_paths).collect();
         let mut paths = report.paths.clone();
         // A report in the current format has results, which stay. A path without one was not read.
-        let has_results = !report.paths.is_empty();
+        let is_current_format = !report.paths.is_empty();
         for path in report.counts.keys() {
             let client = clients.get(path.as_str()).copied();
-            let is_silent = client.is_some_and(|client| self.has_stopped(client, at_ns));
-            let end = if is_silent || has_results { PathEnd::NotRead } else { PathEnd::Served };
+            let is_silent = client.is_some_and(|client| self.fell_silent(client, at_ns));
+            let end =
+                if is_silent || is_current_format { PathEnd::NotRead } else { PathEnd::Served };
             paths.entry(path.clone()).or_insert(PathReport::new(client, end));
         }
         paths
@@ -63,7 +64,8 @@ impl PathResults {
 
     /// Returns true if a client has been silent for too long at `at_ns`. A fault may explain its
     /// silence, so the time counts from the first healing after its last success, if there is one.
-    fn has_stopped(&self, client: ClientId, at_ns: u64) -> bool {
+    /// It is false for a client that never succeeded.
+    fn fell_silent(&self, client: ClientId, at_ns: u64) -> bool {
         let Some(served_ns) = self.served_ns.get(&client) else { return false };
         let next_healing_ns = self.healed_ns.iter().find(|healed_ns| *healed_ns > served_ns);
         let since_ns = next_healing_ns.unwrap_or(served_ns);

@@ -54,7 +54,7 @@ use transactions::{
 };
 
 /// The pause before the one retry of the request for the stores' lease.
-const ASKED_AGAIN_AFTER: Duration = Duration::from_millis(500);
+const LEASE_RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// Returns the evidence that the observers record in a run of this plan on these builds. The
 /// history's header promises it, so the run is not valid if an observer fails silently.
@@ -63,12 +63,11 @@ pub(crate) fn promises(plan: &Plan, builds: &[ServerBuild]) -> Vec<Promise> {
     // and checks its change feed subscriptions with each episode's trace.
     let runs_workload = plan.traits().runs_workload();
     let options = transaction_features::options(plan, builds);
+    let waits_for_locks = runs_workload && options.contains(&TransactionOption::ShortWaits);
+    let deletes_ranges = runs_workload && options.contains(&TransactionOption::RangeDeletes);
     let all = [
-        (LockRecord::PROMISE, runs_workload && options.contains(&TransactionOption::ShortWaits)),
-        (
-            DeletedRange::PROMISE,
-            runs_workload && options.contains(&TransactionOption::RangeDeletes),
-        ),
+        (LockRecord::PROMISE, waits_for_locks),
+        (DeletedRange::PROMISE, deletes_ranges),
         (Promise::LIVENESS, plan.checks_liveness()),
         (Promise::CHANGE_FEED, runs_workload && plan.config.workload.change_feed),
         (ReadPathsReport::PROMISE, plan.row_prefix().is_some()),
@@ -109,12 +108,12 @@ impl<'a> Observers<'a> {
         session.recording.set_listeners(&listeners);
         let timestamps = timestamps::Askers::begin(session);
         let liveness = liveness::observer::Liveness::begin(session).await;
-        let feed = change_feed::Subscribers::begin(session).await?;
+        let change_feed = change_feed::Subscribers::begin(session).await?;
         let monitor = liveness.as_ref().map(|liveness| Arc::clone(&liveness.monitor));
-        let paths = path_readers::ReadPaths::new(session, monitor.clone());
+        let read_paths = path_readers::ReadPaths::new(session, monitor.clone());
         let audit = audit::Audit::begin(session, monitor.clone()).boxed().await;
         let operator = admin::Operator::begin(session).boxed().await;
-        let waits = lock_waits::LockWaits::begin(session);
+        let lock_waits = lock_waits::LockWaits::begin(session);
         let memberships = if memberships::are_needed(session.stage.plan) {
             let timing = match &monitor {
                 Some(monitor) => monitor.timing(),
@@ -131,11 +130,11 @@ impl<'a> Observers<'a> {
         Ok(Self { all: Vec::new(), monitor, memberships: memberships.clone(), listeners }
             .with(memberships)
             .with(Some(samples))
-            .with(waits)
+            .with(lock_waits)
             .with(range_deletes::RangeDeleter::new(session))
             .with(liveness)
-            .with(feed)
-            .with(Some(paths))
+            .with(change_feed)
+            .with(Some(read_paths))
             .with(inspection)
             .with(operator)
             .with(audit)
@@ -173,7 +172,7 @@ impl<'a> Observers<'a> {
     #[expect(clippy::disallowed_methods, reason = "only real runs do this")]
     pub async fn follow<T>(&self, work: Step<'_, (T, bool)>) -> Result<T, RunError> {
         let background = join_all(self.all.iter().map(|observer| observer.background()));
-        let settled = async {
+        let work_and_settle = async {
             let (result, is_healthy) = work.await?;
             for observer in &self.all {
                 observer.settled(is_healthy).await;
@@ -184,7 +183,7 @@ impl<'a> Observers<'a> {
             Ok(result)
         };
         tokio::select! {
-            result = settled => result,
+            result = work_and_settle => result,
             _ = background => unreachable!("it runs until it is dropped"),
         }
     }
@@ -223,7 +222,7 @@ async fn lease_ms(session: &Session<'_>) -> Option<u64> {
     if let Some(ms) = ask().await {
         return Some(ms);
     }
-    sleep(ASKED_AGAIN_AFTER).await;
+    sleep(LEASE_RETRY_DELAY).await;
     ask().await
 }
 

@@ -9,9 +9,10 @@
 //! A *fitted* plan has been adjusted to the timers and builds of its running cluster. The *target*
 //! is the system under test.
 //!
-//! Every wait on the target is bounded. A first signal (`Urgency::Early`), such as Ctrl-C, ends
-//! only the clients and faults. A second one (`Urgency::Now`) cancels the current step, which
-//! leaves the history without its last record, so that it is never valid.
+//! Every wait on the target is bounded. A first signal (`Urgency::Early`), such as Ctrl-C, cancels
+//! the cluster's start or survey, and later ends only the clients and faults. A second one
+//! (`Urgency::Now`) cancels the current step, which leaves the history without its last record, so
+//! that it is never valid.
 
 #![expect(clippy::disallowed_methods, reason = "only real runs do this")]
 
@@ -119,7 +120,8 @@ impl Runner {
         let mut target = self.block_on(Urgency::Early, UnderTest::start(&config, home))??;
         // If the run changes only its own keys, nothing else has to be restored afterwards. The
         // plan of a long run cannot show that, because each part draws its own faults.
-        if !plan.is_destructive() && self.purpose != Purpose::Part {
+        let changes_only_keys = !plan.is_destructive() && self.purpose != Purpose::Part;
+        if changes_only_keys {
             target.change_keys_only()?;
         }
         Ok(Arc::new(target))

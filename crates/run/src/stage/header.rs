@@ -59,13 +59,16 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         let config = &self.plan.config;
         let shape = &config.cluster;
         // The profile does not describe a cluster that the tester did not configure.
-        let is_shared = config.target.capabilities().shared;
+        let profile = if config.target.capabilities().shared {
+            String::new()
+        } else {
+            format!(", profile {}", shape.profile.name())
+        };
         format!(
-            "{} of {}, {}{}{}{}{}",
+            "{} of {}, {}{profile}{}{}{}",
             self.cluster.kind(config),
             counted(shape.stores, "store"),
             counted(shape.replicas, "replica"),
-            if is_shared { String::new() } else { format!(", profile {}", shape.profile.name()) },
             shape.describe_reads(),
             shape.defects_shown(),
             config.workload.lie_shown()
@@ -105,8 +108,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     fn add_promises(&self, modes: usize, header: &mut Header) {
         let plan = self.plan;
         let workload = &plan.config.workload;
-        let target = plan.config.target.capabilities();
-        let asks_followers =
+        let capabilities = plan.config.target.capabilities();
+        let has_raw_follower_reads =
             matches!(workload.replica_read, ReplicaRead::Follower | ReplicaRead::Any)
                 && !self.workload.is_transactional();
         header.promise_kind(plan.traits());
@@ -114,9 +117,9 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             header.promise(promise);
         }
         for (promise, is_made) in [
-            (Promise::FOLLOWER_READS, asks_followers && target.real_tikv),
+            (Promise::FOLLOWER_READS, has_raw_follower_reads && capabilities.real_tikv),
             (ClientReport::PROMISE, self.tests_client()),
-            (Promise::RECOVERY, target.virtual_time),
+            (Promise::RECOVERY, capabilities.virtual_time),
             (RunEnded::PROMISE, true),
         ] {
             if is_made {
@@ -127,7 +130,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
         if modes > 0 {
             header.modes = (modes as u64).into();
         }
-        if workload.has_ttl() && !target.shared {
+        if workload.has_ttl() && !capabilities.shared {
             header.expiry_grace_ms = (EXPIRY_GRACE.as_millis() as u64).into();
         }
         if plan.counted_pause().is_some() {
