@@ -42,11 +42,11 @@ impl<'a> Request<'a> {
         Ok((Self { options, seed, targets, parsed }, matrix))
     }
 
-    /// Returns a stored header with the arguments of the user's commands restored. They are never
-    /// stored, because they may be secret, but plans need them.
+    /// Returns a stored header with this request's settings, except for `sweep`. Plans need the
+    /// arguments of the user's commands, which are never stored because they may be secret.
     pub fn with_commands(&self, stored: &NightHeader) -> NightHeader {
         let mut header = stored.clone();
-        header.settings = stored.settings.with_commands_of(&self.options.settings);
+        header.settings = stored.settings.replaced_except_sweep(&self.options.settings);
         header
     }
 

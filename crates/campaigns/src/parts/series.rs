@@ -26,7 +26,8 @@ use tokio::runtime::Runtime;
 /// The number of undecided parts whose files stay; those of an invalid part always stay.
 const UNKNOWN_KEPT: usize = 5;
 
-/// Runs the parts of a plan until all are done, one is invalid, or a signal arrives.
+/// Runs the parts of a plan until all are done, one is invalid, further faults would be unsafe, or
+/// a signal arrives.
 pub(super) fn run(
     plan: &Plan,
     part_ms: u64,
@@ -81,8 +82,8 @@ impl Series<'_> {
             }
         }
         if self.is_interrupted() {
-            let count = count(&whole, part_ms);
-            tally.merged.interrupted(whole.config.time_ms / count * count);
+            let part_count = count(&whole, part_ms);
+            tally.merged.interrupted(whole.config.time_ms / part_count * part_count);
         }
         Ok(tally)
     }

@@ -45,8 +45,8 @@ impl Forecast {
         header: &NightHeader,
         mut rows: Vec<Record>,
     ) -> Result<Self, CampaignError> {
-        if let Some(it) = SelfTest::next(header, &rows) {
-            let row = passed(it.row(), it.extent.usual_ms());
+        if let Some(self_test) = SelfTest::next(header, &rows) {
+            let row = passed(self_test.row(), self_test.extent.usual_ms());
             agenda.learn(row.ended(), None);
             rows.push(row);
         }
@@ -55,8 +55,8 @@ impl Forecast {
         // index in `turns` of the test that it finishes then.
         let mut jobs: BTreeMap<(u64, usize), Option<usize>> =
             (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
-        while let Some(((now_ms, job), last)) = jobs.pop_first() {
-            if let Some(Turn { test, .. }) = last.map(|at| &turns[at]) {
+        while let Some(((now_ms, job), finished)) = jobs.pop_first() {
+            if let Some(Turn { test, .. }) = finished.map(|at| &turns[at]) {
                 let row = passed(Record::of_test(test), estimate_ms(test));
                 agenda.learn(row.ended(), Some(&test.cell));
                 rows.push(Record { ended_after_s: Some(now_ms as f64 / 1e3), ..row });
@@ -71,12 +71,21 @@ impl Forecast {
 
     /// Prints the steps, and what is left out.
     pub fn print(&self, matrix: &Matrix, settings: &NightSettings) {
+        self.print_steps(settings);
+        self.print_time_of_rounds(matrix);
+        self.print_skipped(matrix);
+        if settings.client_command.is_some() {
+            text::result("the client program will get only those of its tests that it supports");
+        }
+    }
+
+    /// Prints a table of the self-test, and then each test.
+    fn print_steps(&self, settings: &NightSettings) {
         let width = self.rows.iter().map(|it| settings.short_label(it).len()).fold(22, usize::max);
         let print = |time: &str, job: &str, label: &str, contents: &str| {
             let job = if self.jobs > 1 { format!("{job:>3}  ") } else { String::new() };
             text::result(format!("{time:>8}  {job}{label:<width$} {contents}").trim_end());
         };
-        // The table: the self-test, and then each test.
         print("about", "job", "run", "");
         for row in self.rows.iter().filter(|it| it.step.role == Role::SelfTest) {
             match row.reason() {
@@ -95,16 +104,22 @@ impl Forecast {
                 &contents,
             );
         }
-        // The total for rounds, the runs that share a long-lived cluster.
+    }
+
+    /// Prints the total for rounds, the runs that share a long-lived cluster.
+    fn print_time_of_rounds(&self, matrix: &Matrix) {
         match markdown::rounds(&self.rows, "would take") {
             Some(sentence) => text::result(sentence),
             None if matrix.rounds.is_empty() => {}
             None => text::result("no round would fit in the time limit"),
         }
-        // The number of skipped tests for each reason.
+    }
+
+    /// Prints the number of skipped tests for each reason.
+    fn print_skipped(&self, matrix: &Matrix) {
         let mut reasons = BTreeMap::<Skip, usize>::new();
-        for it in self.skipped.iter().cloned().chain(matrix.skipped()) {
-            *reasons.entry(it.reason).or_default() += 1;
+        for skipped in self.skipped.iter().cloned().chain(matrix.skipped()) {
+            *reasons.entry(skipped.reason).or_default() += 1;
         }
         for (reason, count) in reasons {
             let reason = match reason {
@@ -116,9 +131,6 @@ impl Forecast {
             };
             text::result(format_args!("{} {reason}", counted(count, "plan")));
         }
-        if settings.client_command.is_some() {
-            text::result("the client program will get only those of its tests that it supports");
-        }
     }
 
     /// Warns of each target's standard test, and each value in the settings, that would get no run.
@@ -127,8 +139,8 @@ impl Forecast {
         let standard = self.skipped.iter().filter(|it| it.step.role == Role::StandardTest);
         let standard = standard.map(|it| format!("the standard test on {}", it.step.target));
         let values = goals::values(settings).into_iter();
-        let values = values.filter(|it| !self.rows.iter().any(|row| it.is_tested_by(row)));
-        for name in standard.chain(values.map(|it| it.name)) {
+        let untested = values.filter(|value| !self.rows.iter().any(|row| value.is_tested_by(row)));
+        for name in standard.chain(untested.map(|value| value.name)) {
             text::note(format_args!("warning: without a run for {name}, the exit code is 2"));
         }
     }

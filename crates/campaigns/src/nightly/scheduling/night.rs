@@ -39,7 +39,7 @@ pub struct Night<'a> {
     /// `None` if the settings switch it off.
     triage: Option<(TriageQueue, Triage)>,
     /// The time that the nightly run had used before it was resumed. Zero for a new one.
-    before: Duration,
+    used_before_resume: Duration,
     /// When this process started or resumed the nightly run.
     resumed: Instant,
     is_self_testing: bool,
@@ -49,7 +49,7 @@ pub struct Night<'a> {
 /// A step that has begun.
 pub struct Begun {
     due: Due,
-    at: Instant,
+    began: Instant,
     /// The provisional row that is recorded when the step begins.
     first_row: Record,
     /// The final row, set once the run has ended and its history has been checked a second time.
@@ -69,7 +69,7 @@ impl<'a> Night<'a> {
             results,
             agenda,
             triage: triage.map(|triage| (TriageQueue::new(&so_far, steps.targets), triage)),
-            before: Duration::from_millis(so_far.journal.clock_ms()),
+            used_before_resume: Duration::from_millis(so_far.journal.clock_ms()),
             resumed: Instant::now(),
             is_self_testing: true,
             progress: Progress::new(),
@@ -183,7 +183,7 @@ impl<'a> Night<'a> {
     }
 
     fn now_ms(&self) -> u64 {
-        (self.before + self.resumed.elapsed()).as_millis() as u64
+        (self.used_before_resume + self.resumed.elapsed()).as_millis() as u64
     }
 
     /// Returns the time that has counted against the limit.
@@ -201,7 +201,7 @@ impl Campaign for Night<'_> {
 
     fn next(&mut self, job: usize, _: &Ledger) -> Result<Option<Task<Begun>>, CampaignError> {
         let Some(due) = self.next_due(job)? else { return Ok(None) };
-        let at = Instant::now();
+        let began = Instant::now();
         let first_row = self.steps.first_row(&due);
         if let Due::SelfTest(SelfTest { number: 2.., .. }) = due {
             self.progress.line("retrying the self-test with another seed");
@@ -217,7 +217,7 @@ impl Campaign for Night<'_> {
         // those files are never mistaken for this try's.
         let Task { label: due, work, folder, time_max } = self.steps.task(due, &first_row.label)?;
         recorder::begun(&mut self.results.lock(), &first_row)?;
-        Ok(Some(Task { label: Begun { due, at, first_row, row: None }, work, folder, time_max }))
+        Ok(Some(Task { label: Begun { due, began, first_row, row: None }, work, folder, time_max }))
     }
 
     /// The next run may start while a round is checked again. Rounds share a long-lived cluster,
@@ -259,14 +259,14 @@ impl Begun {
         steps: &Steps<'_>,
         results: &Mutex<Results>,
     ) -> Result<(), CampaignError> {
-        let ran = self.at.elapsed();
+        let ran = self.began.elapsed();
         let on_failure = |row: &Record| {
             let row = Record { seconds: ran.as_secs_f64(), ..row.clone() };
             recorder::found(&mut results.lock(), &row)
         };
         let row = steps.row((&self.due, &self.first_row), result, record.clone(), &on_failure)?;
         // The second check counts towards the step's time only if it delays the job's next run.
-        let took = if Night::overlaps_next(self) { ran } else { self.at.elapsed() };
+        let took = if Night::overlaps_next(self) { ran } else { self.began.elapsed() };
         self.row = row.map(|row| Record { seconds: took.as_secs_f64(), ..row });
         Ok(())
     }

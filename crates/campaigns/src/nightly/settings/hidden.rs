@@ -23,9 +23,11 @@ impl NightSettings {
         self.client_command.as_ref().map(UserCommand::from)
     }
 
-    /// Undoes `hidden` by taking the user's current settings, `given`. Only `sweep` keeps its
-    /// stored value, so that a resumed run continues with the same kind of tests.
-    pub(crate) fn with_commands_of(&self, given: &Self) -> Self {
+    /// Returns the user's current settings, `given`, in place of these stored ones. Only `sweep`
+    /// keeps its stored value, so that a resumed run continues with the same kind of tests.
+    ///
+    /// This undoes `hidden` only if `given` has the settings that were stored.
+    pub(crate) fn replaced_except_sweep(&self, given: &Self) -> Self {
         Self { sweep: self.sweep, ..given.clone() }
     }
 }

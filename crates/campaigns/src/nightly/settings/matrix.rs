@@ -10,8 +10,9 @@
 //! with a high *gain*: their runs fail or reach something new. The same input gives the same order.
 //!
 //! The second is the sweep. A *sweep* is the default set of tests: *probes* (short runs that each
-//! aim at one mechanism) and *rounds* (runs that share a long-lived cluster). Its tests are ordered
-//! by how long ago they last ran.
+//! aim at one mechanism) and *rounds* (runs that share a long-lived cluster). The standard test and
+//! the upgrade probes come first, then the other probes by how long ago they last ran, and then the
+//! remaining tests, such as random combinations.
 
 use super::swept;
 use crate::{
@@ -38,13 +39,22 @@ pub struct Matrix {
     pub(crate) rounds: Vec<Series>,
     /// The purpose and target of each test, including the impossible ones, by label.
     steps: BTreeMap<String, Step>,
-    /// How often earlier nights ran each cell.
+    /// How often earlier nights ran each cell. Empty for a sweep.
     tried: Tried,
-    /// True for a sweep, whose order is not random.
-    is_fixed: bool,
-    /// Each probe's place in its sweep, by label. Impossible probes have places too, so that
-    /// machines with different privileges agree on the shards.
+    source: Source,
+    /// The place in the sweep of each test that was possible when it was built, by label. The place
+    /// decides the test's shard. Empty unless the source is a sweep.
     probe_places: BTreeMap<String, u64>,
+}
+
+/// Where the cells come from, which decides how they are ordered.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum Source {
+    /// The combinations of the axes, which `least_tried_first` orders.
+    #[default]
+    Axes,
+    /// The sweep, which `longest_waiting_first` orders.
+    Sweep,
 }
 
 impl Matrix {
@@ -64,9 +74,10 @@ impl Matrix {
         matrix
     }
 
-    /// Returns a sweep in a fixed order.
+    /// Returns a sweep in the given order. An impossible probe uses up a place, but gets no entry
+    /// in `probe_places`, so that machines with different privileges agree on the others' shards.
     pub(crate) fn of_probes(probes: impl Iterator<Item = Result<Test, Impossible>>) -> Self {
-        let mut matrix = Self { is_fixed: true, ..Self::default() };
+        let mut matrix = Self { source: Source::Sweep, ..Self::default() };
         for (place, probe) in (0_u64..).zip(probes) {
             match probe {
                 Ok(Test { step, cell }) => {
@@ -74,8 +85,9 @@ impl Matrix {
                     matrix.steps.insert(cell.label.clone(), step);
                     matrix.cells.push(cell);
                 }
-                Err(it) if it.step.role == Role::Random => {}
-                Err(it) => matrix.add_impossible(it),
+                // Random combinations only fill spare time, so a missing one is not reported.
+                Err(impossible) if impossible.step.role == Role::Random => {}
+                Err(impossible) => matrix.add_impossible(impossible),
             }
         }
         matrix
@@ -135,9 +147,10 @@ impl Matrix {
     /// Returns the cells that none of these shards keeps, without the random ones.
     pub(crate) fn outside(&self, shards: &[Shard]) -> Vec<Skipped> {
         let cells = self.cells.iter().zip(self.shard_places());
-        let outside = cells.filter(|(_, place)| !shards.iter().any(|it| it.has_place(*place)));
+        let is_kept = |place: u64| shards.iter().any(|shard| shard.has_place(place));
+        let outside = cells.filter(|(_, place)| !is_kept(*place));
         let all = outside.map(|(cell, _)| self.skip(&cell.label, Skip::NoShard));
-        all.filter(|it| it.step.role != Role::Random).collect()
+        all.filter(|skipped| skipped.step.role != Role::Random).collect()
     }
 
     /// Keeps only the cells of a shard, one machine's share of the tests. Call it before reordering
@@ -148,24 +161,27 @@ impl Matrix {
     }
 
     /// Puts the cells first that were tried least in earlier nights. The seed, which is that of the
-    /// matrix, decides between equals.
+    /// matrix, decides between equals. Does nothing to a sweep.
     pub fn least_tried_first(&mut self, seed: u64, tried: &Tried) {
-        if self.is_fixed {
+        if self.source == Source::Sweep {
             return;
         }
         self.tried.clone_from(tried);
         self.cells = ordered(std::mem::take(&mut self.cells), seed, tried);
     }
 
-    /// Orders the probes of a sweep by the night of their last run, with random combinations last.
+    /// Orders a sweep as the module's header describes, and does nothing to other matrices.
+    /// `last_run` returns the number of the last night that ran a label.
+    ///
     /// Groups of rounds differ in their kind of cluster, and a short limit reaches only one, so
-    /// those and their targets are ordered in the same way.
+    /// those and their targets are also ordered by their last run.
     pub(crate) fn longest_waiting_first(&mut self, last_run: impl Fn(&str) -> Option<usize>) {
-        if !self.is_fixed {
+        if self.source == Source::Axes {
             return;
         }
         let has_rounds = !self.rounds.is_empty();
-        // `None` sorts first, so required tests and probes that have never run lead.
+        // The key is (night of the last run, precedence). `None` sorts first, so probes that have
+        // never run also lead.
         self.cells.sort_by_cached_key(|Cell { label, plan, .. }| {
             match self.steps.get(label).map(|it| &it.role) {
                 Some(Role::StandardTest) => (None, None),
@@ -177,12 +193,13 @@ impl Matrix {
                 _ => (Some(usize::MAX), None),
             }
         });
-        let of_group =
-            |it: &Group| it.rounds.iter().filter_map(|it| last_run(&it.cell.label)).max();
+        let last_run_of_group = |group: &Group| {
+            group.rounds.iter().filter_map(|round| last_run(&round.cell.label)).max()
+        };
         for series in &mut self.rounds {
-            series.waiting.make_contiguous().sort_by_cached_key(of_group);
+            series.waiting.make_contiguous().sort_by_cached_key(last_run_of_group);
         }
-        self.rounds.sort_by_cached_key(|it| it.waiting.back().and_then(of_group));
+        self.rounds.sort_by_cached_key(|series| series.waiting.back().and_then(last_run_of_group));
     }
 
     /// Returns the bandit that picks the next cell. `gains` has the label and the gain, from 0 to

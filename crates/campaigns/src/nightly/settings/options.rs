@@ -49,15 +49,14 @@ impl NightlyOptions {
         runs_dir: PathBuf,
         exit_codes: ExitCodes,
     ) -> Self {
-        let (seed, fresh, shard, github_annotations) = Default::default();
         Self {
             settings,
-            seed,
+            seed: None,
             out,
             runs_dir,
-            fresh,
-            shard,
-            github_annotations,
+            fresh: false,
+            shard: Shard::default(),
+            github_annotations: false,
             exit_codes,
             fixed: Vec::new(),
             dry_run: false,

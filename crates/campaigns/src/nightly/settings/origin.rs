@@ -36,9 +36,13 @@ impl Origin {
     /// index.
     pub(crate) fn successor(&self, later: &[String]) -> Option<usize> {
         let is_new = |text: &String| kind_of(text) == self.kind() && !self.targets.contains(text);
-        let new: Vec<usize> = (0..later.len()).filter(|place| is_new(&later[*place])).collect();
-        let replacement = new.iter().find(|place| new.len() == 1 || **place == self.number);
-        later.iter().position(|text| text == self.text()).or(replacement.copied())
+        let candidates: Vec<usize> =
+            (0..later.len()).filter(|place| is_new(&later[*place])).collect();
+        let replacement = match candidates.as_slice() {
+            [only] => Some(*only),
+            _ => candidates.contains(&self.number).then_some(self.number),
+        };
+        later.iter().position(|text| text == self.text()).or(replacement)
     }
 
     /// Returns true if a later target is this one, or has replaced it.

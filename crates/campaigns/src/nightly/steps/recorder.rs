@@ -57,9 +57,9 @@ pub fn triaged(results: &mut Results, mut result: Triaged) -> Result<Triaged, Ca
     let night = folders::name_of(&results.folder);
     let observation = Observation::of_triage(&results.journal.header, &result, &night);
     if let Some(bug) = results.store.bugs.0.get(&result.key) {
-        let next = bug.clone().next(&observation);
-        result.is_another_bug = next.is_mistaken_for(&result, &observation.origin);
-        result.fixed = next.fixed().is_some();
+        let updated = bug.clone().next(&observation);
+        result.is_another_bug = updated.is_mistaken_for(&result, &observation.origin);
+        result.fixed = updated.fixed().is_some();
     }
     results.journal.note_triaged(result.clone())?;
     results.count_bugs()?;

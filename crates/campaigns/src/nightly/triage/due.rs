@@ -67,11 +67,10 @@ impl Due {
     /// Returns an earlier night's search, if it is unfinished, still has its files, and is not the
     /// one that produced the current reproducer.
     pub(super) fn earlier_search(&self, night: &Path) -> Option<Search> {
-        let found_by = self.bug.plan().map(|plan| &plan.search);
+        let search_of_reproducer = self.bug.plan().map(|plan| &plan.search);
         let can_go_on = |search: &Search| {
-            !search.is_over
-                && Some(&search.folder) != found_by
-                && searches::folder(search, night).is_some()
+            let gave_reproducer = Some(&search.folder) == search_of_reproducer;
+            !search.is_over && !gave_reproducer && searches::folder(search, night).is_some()
         };
         self.bug.search.clone().filter(can_go_on)
     }

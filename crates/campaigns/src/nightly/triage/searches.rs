@@ -75,8 +75,9 @@ pub fn adopt(search: &Search, shard: &Path, night: &Path) -> Result<(), Campaign
     let from = folders::inside(shard, format!("failing/{}", name_in_shard(search)));
     let Some(from) = from.filter(|from| from.is_dir()) else { return Ok(()) };
     let to = parent_folder(night)?.join(file_name::of(&search.folder));
-    let progress = |folder: &Path| fs::metadata(folder.join(JOURNAL)).map_or(0, |file| file.len());
-    if progress(&from) >= progress(&to) { folders::copy_tree(&from, &to) } else { Ok(()) }
+    let journal_bytes =
+        |folder: &Path| fs::metadata(folder.join(JOURNAL)).map_or(0, |file| file.len());
+    if journal_bytes(&from) >= journal_bytes(&to) { folders::copy_tree(&from, &to) } else { Ok(()) }
 }
 
 /// Removes the folders of the searches that no record has, and of the bugs that were given up.
@@ -85,11 +86,15 @@ pub fn remove_unused(bugs: &Bugs, nights: &Path) {
     for entry in parent.into_iter().flat_map(fs::read_dir).flatten().flatten() {
         let is_in_entry = |search: &Search| entry.file_name() == *search.folder;
         let owners = || bugs.0.values().filter(|bug| bug.search.as_ref().is_some_and(is_in_entry));
+        // A bug without saved plans was given up.
         let is_used = owners().any(|bug| !bug.plans.is_empty());
         // A folder of an earlier release may hold the only copy of a reproducer, so it stays until
         // a bug's record refers to it.
         let awaits_record = owners().next().is_none() && migrate::has_case(&entry.path());
-        if !is_used && !awaits_record && entry.path().join("plan.json").is_file() {
+        if is_used || awaits_record {
+            continue;
+        }
+        if entry.path().join("plan.json").is_file() {
             let _ = fs::remove_dir_all(entry.path());
         }
     }

@@ -49,9 +49,12 @@ pub fn publish(results: &Results, annotate: bool) -> Result<Summary, CampaignErr
 fn write_issues(summary: &Summary, night: &Path) -> Result<(), CampaignError> {
     // Files that were written before an interruption may be out of date.
     folders::remove_issues(night);
-    // A fix is written again, in case the workflow has missed the night that proved it.
-    let is_own = |bug: &&BugView| !bug.found.known || bug.found.is_declared();
-    for bug in summary.bugs.iter().filter(is_own).filter(|bug| bug.state != State::NotSeen) {
+    let is_in_registry = |bug: &BugView| bug.found.known && !bug.found.is_declared();
+    for bug in &summary.bugs {
+        // A fixed bug is written again, in case the workflow has missed the night that proved it.
+        if is_in_registry(bug) || bug.state == State::NotSeen {
+            continue;
+        }
         let card = Card::of(bug, summary, Path::new(""));
         let file = folders::issue(night, &bug.key)?;
         write_whole(&file, markdown::issue(&card, summary).as_bytes())?;

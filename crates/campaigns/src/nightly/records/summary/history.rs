@@ -1,7 +1,8 @@
 //! [`TestHistory`]: when each test last ran, over all nightly runs (*nights*).
 //!
-//! Each summary stores the history up to its own night, so the next night needs to read only the
-//! last few summaries. A test is identified by its *label*, and a *row* is the result of one run.
+//! Each summary stores the history of the nights before its own, so the next night needs to read
+//! only the last few summaries. A test is identified by its *label*, and a *row* is the result of
+//! one run.
 
 use crate::{
     ledger::{Record, Role, RunOutcome, StepReason},
@@ -43,7 +44,9 @@ impl TestHistory {
             |row: &&Record| row.kind.is_run() && !matches!(row.step.role, Role::Triage { .. });
         for row in rows.iter().filter(is_test) {
             let test = self.tests.entry(row.label.clone()).or_default();
-            test.runs = test.runs.saturating_add((row.kind == StepReason::Matrix).into());
+            if row.kind == StepReason::Matrix {
+                test.runs = test.runs.saturating_add(1);
+            }
             // A run that never started says nothing about its plan.
             if !row.never_started {
                 let may_hide_failure = row.outcome == RunOutcome::Unknown && !row.is_tolerated();
@@ -60,7 +63,8 @@ impl TestHistory {
         tried.map(|(label, test)| (label.clone(), test.runs)).collect()
     }
 
-    /// Returns the number of the last night that had this step, and its outcome there.
+    /// Returns the number of the last night that had this step, and its outcome there. Returns
+    /// `None` if it has not run, or if that outcome may hide a failure.
     pub fn last_run(&self, label: &str) -> Option<(usize, RunOutcome)> {
         let test = self.tests.get(label)?;
         Some((test.night, test.outcome?))

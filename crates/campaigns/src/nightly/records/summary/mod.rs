@@ -43,6 +43,7 @@ use trend::Trend;
 pub const FILE: &str = "summary.json";
 pub const FORMAT: &str = "jepsen-tikv night summary";
 pub const VERSION: u32 = 1;
+
 /// The result of one nightly run, which may still be in progress.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -56,7 +57,7 @@ pub struct Summary {
     pub began: String,
     /// The time of the end, once the night is over.
     pub over: Option<String>,
-    /// The worst of all rows.
+    /// The outcome of the whole night, as `ending` derives it.
     pub outcome: RunOutcome,
     /// The exit code of the program.
     pub exit_code: u8,
@@ -183,12 +184,19 @@ impl Summary {
             parts.push("no new bug".into());
         }
         let declared = known.iter().filter(|bug| bug.found.is_declared());
-        let fixed = count(State::Fixed) + declared.filter(|bug| bug.state == State::Fixed).count();
-        parts.extend((fixed > 0).then(|| format!("{fixed} fixed")));
-        let known = known.iter().filter(|bug| bug.state.has_shown()).count();
-        parts.extend((known > 0).then(|| counted(known, "known bug")));
+        let declared_fixed = declared.filter(|bug| bug.state == State::Fixed).count();
+        let fixed = count(State::Fixed) + declared_fixed;
+        if fixed > 0 {
+            parts.push(format!("{fixed} fixed"));
+        }
+        let known_shown = known.iter().filter(|bug| bug.state.has_shown()).count();
+        if known_shown > 0 {
+            parts.push(counted(known_shown, "known bug"));
+        }
         let warnings = self.warnings(Path::new("")).0.len();
-        parts.extend((warnings > 0).then(|| counted(warnings, "warning")));
+        if warnings > 0 {
+            parts.push(counted(warnings, "warning"));
+        }
         parts.join(", ")
     }
 
@@ -231,20 +239,22 @@ impl Summary {
         self.settings.targets.iter().all(|target| target.starts_with("embedded"))
     }
 
-    /// Returns the distinct warnings, each with an archive in the folder `night`.
+    /// Returns the distinct warnings. Each names its run by the label, or by the archive in the
+    /// folder `night` if it needs the run's files and they were archived.
     pub fn warnings(&self, night: &Path) -> Warnings {
         let mut all = Warnings::default();
         let mut rows = Vec::from_iter(&self.rows);
+        // Rows with an archive come first.
         rows.sort_by_key(|row| row.archive.is_none());
         for row in rows {
             let archive = row.archive.as_ref().map(|file| night.join(file).display().to_string());
             // A failed round is not audited, so its undecided audit is no reason for a warning.
-            let is_news = |doubt: &Doubt| {
-                row.outcome != RunOutcome::Invalid || !matches!(doubt, Doubt::UndecidedAudit(_))
-            };
-            let (kept, others): (Vec<_>, Vec<_>) =
-                row.doubts().into_iter().filter(is_news).partition(Doubt::needs_files);
-            all.add(&kept, archive.as_ref().unwrap_or(&row.label));
+            let has_failed = row.outcome == RunOutcome::Invalid;
+            let is_expected =
+                |doubt: &Doubt| has_failed && matches!(doubt, Doubt::UndecidedAudit(_));
+            let doubts = row.doubts().into_iter().filter(|doubt| !is_expected(doubt));
+            let (needing_files, others): (Vec<_>, Vec<_>) = doubts.partition(Doubt::needs_files);
+            all.add(&needing_files, archive.as_ref().unwrap_or(&row.label));
             all.add(&others, &row.label);
         }
         all
@@ -269,9 +279,9 @@ impl Summary {
 
     /// Returns a sentence on how many of the planned tests ran, or `None` if all possible ones did.
     pub fn cells_ran(&self) -> Option<String> {
-        let new = || self.rows.iter().filter(|row| row.step.is_new_test());
-        let rounds = new().filter(|row| row.step.is_round()).count();
-        let ran = new().count() - rounds;
+        let new_tests = || self.rows.iter().filter(|row| row.step.is_new_test());
+        let rounds = new_tests().filter(|row| row.step.is_round()).count();
+        let ran = new_tests().count() - rounds;
         let rounds =
             if rounds > 0 { format!("{} and ", counted(rounds, "round")) } else { String::new() };
         let left = self
@@ -291,13 +301,13 @@ impl Summary {
 
     /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
     pub fn reproducer(&self, row: &Record, night: &Path) -> String {
-        let own = |bug: &&BugView| {
+        let is_shown_by_row = |bug: &&BugView| {
             bug.is_open() && bug.state.has_shown() && bug.last_labels.contains(&row.label)
         };
-        let best = self.bugs.iter().find(own).and_then(|bug| {
+        let from_triage = self.bugs.iter().find(is_shown_by_row).and_then(|bug| {
             bug.triage.as_ref().filter(|triage| triage.night == self.name)?.result.command(night)
         });
-        match best {
+        match from_triage {
             Some(command) if row.outcome == RunOutcome::Invalid => command,
             _ => row.reproducer(night),
         }
@@ -317,10 +327,11 @@ impl Summary {
 /// the tester has its own exit code, which takes priority over the verdict.
 pub fn ending(rows: &[Record], tally: &Tally, codes: ExitCodes) -> (RunOutcome, CommandEnd) {
     let runs = rows.iter().filter(|row| row.step.role != Role::SelfTest);
+    // Of the self-test's tries, only the last counts.
     let errors = runs.chain(trust::last(rows)).filter(|row| row.outcome == RunOutcome::Crash);
     let end_of = |row: &Record| {
-        let mut of_others = [CommandEnd::Refused, CommandEnd::TargetFailed].into_iter();
-        of_others.find(|end| codes.means(row.exit_code, *end)).unwrap_or(CommandEnd::TesterFailed)
+        let mut external = [CommandEnd::Refused, CommandEnd::TargetFailed].into_iter();
+        external.find(|end| codes.means(row.exit_code, *end)).unwrap_or(CommandEnd::TesterFailed)
     };
     let ends: Vec<_> = errors.map(end_of).collect();
     let gravest_first = [CommandEnd::TesterFailed, CommandEnd::Refused, CommandEnd::TargetFailed];

@@ -32,17 +32,15 @@ pub struct TimesShown {
 pub fn counted(settings: &NightSettings, nights: &[(&str, &[Record])]) -> Vec<TimesShown> {
     let of_issue = |issue: KnownIssue| {
         let label = issue.label();
-        let own = |row: &&Record| row.kind == StepReason::KnownIssue && row.label == label;
+        let is_its_test = |row: &&Record| row.kind == StepReason::KnownIssue && row.label == label;
         let rows = nights.iter().flat_map(|(began, rows)| rows.iter().map(move |row| (began, row)));
-        let rows: Vec<_> = rows.filter(|(_, row)| own(row)).collect();
+        let rows: Vec<_> = rows.filter(|(_, row)| is_its_test(row)).collect();
         let shows = |row: &Record| row.outcome == RunOutcome::Known;
+        let is_decisive = |row: &Record| shows(row) || row.outcome == RunOutcome::Valid;
         Some(TimesShown {
             name: issue.name,
             command: rows.last()?.1.command.clone(),
-            runs: rows
-                .iter()
-                .filter(|(_, row)| shows(row) || row.outcome == RunOutcome::Valid)
-                .count() as u64,
+            runs: rows.iter().filter(|(_, row)| is_decisive(row)).count() as u64,
             shown: rows.iter().filter(|(_, row)| shows(row)).count() as u64,
             last: rows.iter().rfind(|(_, row)| shows(row)).map(|(began, _)| (**began).to_owned()),
         })
