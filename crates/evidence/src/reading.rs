@@ -1,5 +1,5 @@
-//! Reads the header and the records of a history. Everything passes through `migrate` here, so
-//! callers see only the current format.
+//! Reads the header and the records of a history. Each passes through `migrate` here, so callers
+//! see it only in the current format.
 
 use crate::{Header, Record, migrate};
 use histories::{EventRef, WhatRef};

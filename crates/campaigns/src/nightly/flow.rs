@@ -74,7 +74,7 @@ fn begin_or_resume(
     header.proven = known_bugs::proven(&stored.store.bugs, &request.targets);
     let mut results = start::begin(options, nights, header, stored, || request.builds(&matrix))?;
 
-    // A resumed night keeps its stored seed and settings, which may give a different matrix.
+    // A resumed night keeps its stored seed and its choice of sweep, which may give a different matrix.
     let header = request.with_commands(&results.journal.header);
     results.matrix = if header.seed == request.seed && header.settings == options.settings {
         matrix

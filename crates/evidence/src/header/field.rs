@@ -17,7 +17,7 @@ pub struct Field<T> {
 }
 
 impl<T> Field<T> {
-    /// Its value, unless it is absent or has another shape.
+    /// Its stored or inferred value. A field of another shape has none.
     pub fn get(&self) -> Option<&T> {
         self.value.as_ref()
     }

@@ -40,7 +40,8 @@ impl Verdict {
         if examined_something {
             return undecided.cloned();
         }
-        // No part examined anything, so give the best reason that the verdict has.
+        // No part examined anything, so give the most specific reason: the audit's own remark, or
+        // else its finding, or else the excuse of a finding that was dismissed.
         let remark = report.and_then(|report| report.notes.first().or(report.warnings.first()));
         let mut excused = self.excused.iter().filter(|finding| finding.check == audit::NAME);
         let excuse = excused.find_map(|finding| finding.excuses.first());

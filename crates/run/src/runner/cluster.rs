@@ -15,7 +15,7 @@ use targets::under_test::UnderTest;
 use workload::Workload;
 
 /// A cluster that is ready for one run of the plan that was fitted to it.
-#[must_use = "only `record` terminates a cluster that was started for one run"]
+#[must_use = "`record` runs the plan, and then ends a cluster of one run in good order"]
 pub struct Cluster(ClusterKind);
 
 enum ClusterKind {

@@ -103,6 +103,7 @@ impl Runner {
         let mut confined = drawn.clone();
         target.confine(&mut confined.config);
         let workload = Workload::of_plan(&confined);
+        // A part shares its cluster with other parts' keys, so its scans must stay within its own.
         if self.purpose == Purpose::Part { workload } else { workload.on(&drawn.config.target) }
     }
 

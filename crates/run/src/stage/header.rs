@@ -40,6 +40,7 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
             header.tool_commit = commit.to_owned().into();
         }
         header.split_at = unless_empty(split_keys(plan));
+        // The goals are what the run is asked to test. The stored field is named `requests`.
         header.requests = unless_empty(goals(plan, self.cluster.build_lacks()));
         header.switched_off = unless_empty(known_bugs::switched_off(config));
         header.versions = unless_empty(self.tested_versions());

@@ -16,19 +16,19 @@ use std::path::Path;
 /// and without `sweep` if the stored ones predate it, so that their matrix can be resumed.
 pub fn comparable_settings(given: &NightSettings, stored: &NightSettings) -> NightSettings {
     let mut settings = given.hidden();
-    if stored.sweep.is_none() {
+    if predates_sweeps(stored) {
         settings.sweep = None;
     }
     settings
 }
 
-/// Returns true if the nightly run that would be resumed in a folder has a matrix, as every one of a
-/// release without sweeps does. Its cells are then needed, even if the settings ask for a sweep.
+/// Returns true if a folder has an unfinished nightly run that predates sweeps, and so has a matrix.
+/// Resuming it needs the cells, even if the settings ask for a sweep.
 pub fn may_resume_matrix(nights: &Path) -> bool {
     last_begun(nights).iter().any(|night| {
         let journal = NightJournal::open_quietly(&night.join(JOURNAL));
         journal.is_some_and(|journal| {
-            journal.over.is_none() && journal.header.settings.sweep.is_none()
+            journal.over.is_none() && predates_sweeps(&journal.header.settings)
         })
     })
 }
@@ -46,6 +46,11 @@ pub fn obstacle(journal: &NightJournal, tonight: &Builds) -> Option<&'static str
 pub fn note(journal: &NightJournal) -> Option<String> {
     has_runs_without_builds(journal)
         .then(|| "an earlier release of jepsen-tikv ran some of these runs".into())
+}
+
+/// Later releases always store whether a nightly run is a sweep.
+fn predates_sweeps(stored: &NightSettings) -> bool {
+    stored.sweep.is_none()
 }
 
 fn has_runs_without_builds(journal: &NightJournal) -> bool {

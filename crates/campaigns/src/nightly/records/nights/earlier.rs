@@ -1,8 +1,8 @@
-//! [`Earlier`]: when each step last ran, and whether this binary has passed its self-test.
+//! [`Earlier`]: when each test last ran, and whether this binary has passed its self-test.
 //!
 //! The scheduler uses this to prefer neglected tests, and to skip the self-test, which checks that
-//! the tester detects its injected defects. A *step* is a test or the self-test, a *label* is its
-//! name, and a *row* is its stored result.
+//! the tester detects its injected defects. A *label* is a test's name, and a *row* is its stored
+//! result. A `TestHistory` has the last outcome of each test, and no operations.
 
 use super::{migrate, past::PastNight};
 use crate::{
@@ -28,6 +28,7 @@ impl Earlier {
         let mut history =
             last_with_history.and_then(|place| nights[place].history.clone()).unwrap_or_default();
         let (summed_up, later) = nights.split_at(last_with_history.unwrap_or_default());
+        // An old format of the stored history lacks some of what those rows have.
         migrate::complete_history(&mut history, summed_up);
         for night in later {
             history.add(&night.rows);
@@ -38,7 +39,8 @@ impl Earlier {
         Self { tried, history, self_tests }
     }
 
-    /// Returns the number of the last nightly run that had this step.
+    /// Returns the number of the last nightly run that had this test. A run that may hide a failure
+    /// does not count.
     pub fn last_run(&self, label: &str) -> Option<usize> {
         self.history.last_run(label).map(|(night, _)| night)
     }
