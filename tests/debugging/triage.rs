@@ -157,10 +157,12 @@ fn a_saved_plan_runs_with_tonights_server_settings() {
 #[ignore = "long: has nightly runs"]
 fn a_failure_that_does_not_recur_still_fails_the_job() {
     let place = Place::new();
-    // It reports swaps as failed, but only on the first cluster that it meets.
+    // It reports swaps as failed, but only on the first cluster that it meets. The handshakes of
+    // one cluster agree up to the end of PD's addresses, and then differ in their timeouts.
     let client = format!(
-        "#!/bin/sh\nread -r hello\n[ -e \"$0.first\" ] || echo \"$hello\" > \"$0.first\"\nlie=\n\
-         grep -qxF \"$hello\" \"$0.first\" && lie='s/\"type\":\"ok\",\"f\":\"cas\"/\"type\":\"fail\",\"f\":\"cas\"/'\n\
+        "#!/bin/sh\nread -r hello\ncluster=${{hello%%]*}}\n\
+         [ -e \"$0.first\" ] || echo \"$cluster\" >> \"$0.first\"\nlie=\n\
+         grep -qxF \"$cluster\" \"$0.first\" && lie='s/\"type\":\"ok\",\"f\":\"cas\"/\"type\":\"fail\",\"f\":\"cas\"/'\n\
          {{ echo \"$hello\"; cat; }} | '{BINARY}' internal-client | sed -u \"$lie\"\n"
     );
     fs::write(place.at("client"), client).expect("written");
