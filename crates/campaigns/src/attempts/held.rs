@@ -1,7 +1,7 @@
 //! Runs plans one after another on one cluster, because starting a cluster takes longer than many
 //! a run.
 //!
-//! [`HeldCluster`] is the campaign's side. It starts a subprocess, the hidden command
+//! `HeldCluster` is the campaign's side. It starts a subprocess, the hidden command
 //! `internal-runs`, and sends it a `request` for each run. There `serving` runs the plan, and
 //! `cluster` decides whether the next run may have the same cluster.
 //!

@@ -4,8 +4,8 @@
 //! the folder of nights, with the files, the table and the exit code of a night that one machine
 //! ran, by the same rules. So the next shards, if they begin with this folder, know which plans
 //! failed and which cells were tried least. A shard that is missing, did not end or does not count
-//! ([`super::shards`]) is a row of its own, which is unknown. Paths in a journal are another machine's, and are followed only within
-//! the shard's folder.
+//! (`shards`) is a row of its own, which is unknown. Paths in a journal are another machine's, and
+//! are followed only within the shard's folder.
 
 pub mod left_out;
 pub mod shards;
