@@ -86,7 +86,11 @@ pub fn annotation(line: impl Display) {
 
 /// Prints a line of the result that is already escaped, and may have our own colours.
 pub fn prepared(line: &str) {
-    print(without_commands(line));
+    if !RESULTS_GO_TO_STDERR.load(Ordering::Relaxed) {
+        print(without_commands(line));
+    } else if !is_quiet() {
+        Stream::Err.offer(without_commands(line) + "\n");
+    }
 }
 
 /// Prints lines in a format whose strings can hold `\u` and four digits, as JSON and EDN. Returns
