@@ -24,16 +24,17 @@ list_issues() {
       | select(.target == env.TARGET) | "\(.number) \(.state) \(.key)"'
 }
 
-# Prints the key, the wanted state of the issue and the title of each bug. Fixed bugs come last, so
-# that they take no issue of a bug that still shows. A known bug only keeps an issue that it has.
+# Prints the key, the wanted state of the issue and the title of each bug. Fixed and closed bugs come
+# last, so that they take no issue of a bug that still shows. A known bug only keeps an issue that it has.
 list_bugs() {
   [ ! -e "$night/summary.json" ] || jq --raw-output '
+    def is_resolved: .state == "fixed" or .state == "closed";
     def wanted:
-      if .state == "fixed" then "closed"
+      if is_resolved then "closed"
       elif .state == "not-seen" then "untouched"
       elif .known and .state != "back" then "updated"
       else "open" end;
-    .bugs // [] | sort_by(.state == "fixed")[]
+    .bugs // [] | sort_by(is_resolved)[]
     | "\(.key) \(wanted) \(.title[:120] | gsub("[[:cntrl:]]"; " "))"' "$night/summary.json"
 }
 

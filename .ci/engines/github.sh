@@ -31,7 +31,7 @@ check_manual_workflow() {
   night 4 "a fixed build passes the saved plans and the reproducer"
   build_servers servers correct
   exits 0 run_workflow 4
-  summary_has store/artifacts/4/night 'any(.rows[]; .kind == "earlier-failure" and .outcome == "valid")'
+  summary_has store/artifacts/4/night 'any(.triage[]; .passed.valid > 0)'
   summary_has store/artifacts/4/night 'any(.bugs[]; .title == "failed CAS applied" and .state == "fixed")'
   summary_has store/artifacts/4/night '[.trend[].outcome] == ["valid", "invalid", "invalid", "valid"]'
 }

@@ -62,6 +62,8 @@ fn an_issue_follows_its_bug_and_is_closed_once() {
         ("fixed", "0", "edit 1, close 1"),
         ("fixed", "0", ""),
         ("back", "3", "edit 1, reopen 1"),
+        ("closed", "0", "edit 1, close 1"),
+        ("back", "1", "edit 1, reopen 1"),
     ] {
         assert_eq!(repository.calls(&[bug(A, state)], code), calls, "{state}");
     }

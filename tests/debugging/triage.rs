@@ -48,7 +48,7 @@ fn a_failure_gets_a_small_reproducer_and_is_compared_with_the_baseline() {
             "targets = ['{faulty}']\nnemeses = ['transfer-leader']\nclients = ['direct']\nbaseline = '{baseline}'"
         )
     };
-    // A third of this limit is too short for the search.
+    // This limit is too short for all questions.
     let (said, first) = night(&place, "66", &with("embedded"), 1);
     assert_eq!(first["triage"][0]["finished"], false, "{said}");
     assert!(first["triage"][0]["seconds"].as_f64() < Some(66.0), "{said}");
@@ -60,7 +60,7 @@ fn a_failure_gets_a_small_reproducer_and_is_compared_with_the_baseline() {
     assert!(fs::read_to_string(&journal).expect("a journal").starts_with(&begun));
     assert_eq!([&result["finished"], &reproducer["faults"]], [&json!(true), &json!(0)], "{said}");
     assert!(reproducer["clients"].as_u64().is_some_and(|it| it <= 4), "{said}");
-    assert_eq!(result["baseline"]["answer"], "regression", "{said}");
+    assert_eq!(second["bugs"][0]["triage"]["baseline"]["answer"], "regression", "{said}");
     let issue = said.lines().find_map(|line| line.strip_prefix("issue    ")).expect(&said);
     let issue = fs::read_to_string(place.at(issue)).expect(&said);
     assert!(issue.contains("regression"), "{issue}");
@@ -68,7 +68,7 @@ fn a_failure_gets_a_small_reproducer_and_is_compared_with_the_baseline() {
     let mut unpacked = fs::read_dir(elsewhere.at("failing")).expect("a folder").flatten();
     let report = unpacked.find_map(|it| fs::read_to_string(it.path().join("bug-report.md")).ok());
     let report = report.expect("a report");
-    for words in ["smallest-plan.json", "on fresh clusters", "baseline: regression", "SHA-256"] {
+    for words in ["smallest-plan.json", "fails in", "baseline: regression", "SHA-256"] {
         assert!(report.contains(words), "{words}: {report}");
     }
     place.expect("nightly merge nights --out merged", 1);
@@ -98,7 +98,10 @@ fn a_bug_is_new_then_ongoing_then_fixed_and_can_come_back() {
     let (answer, summary) = on(faulty, 1);
     assert_eq!(answer, "1 ongoing bug");
     let key = summary["bugs"][0]["key"].as_str().expect("a key");
-    assert_eq!(summary["rows"][1]["label"], format!("again.{key}"), "its reproducer runs first");
+    let is_rerun =
+        |row: &Value| row["kind"] == "earlier-failure" && row["label"].to_string().contains(key);
+    let rows = summary["rows"].as_array().expect("rows");
+    assert!(rows.iter().any(is_rerun), "its reproducer runs: {summary}");
 
     fs::create_dir(place.at("nights/2000")).expect("made");
     fs::write(place.at("nights/2000/journal.jsonl"), "somebody else's\n").expect("written");

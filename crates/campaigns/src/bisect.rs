@@ -187,7 +187,10 @@ fn first_bad(
     if runs[newest].failed == 0 {
         return Found::Unclear { place: newest, runs: runs[newest].valid };
     }
-    let valid_needed = runs[newest].valid_needed(versions.ilog2() + 1);
+    // The failure for which the user chose this plan came before these runs.
+    let rate = Runs::ONE_FAILURE.merge(runs[newest]);
+    let decisions = versions.next_power_of_two().ilog2();
+    let valid_needed = rate.passes_for_bisection(decisions).unwrap_or(u32::MAX);
     let (mut good_below, mut bad) = (0, newest);
     loop {
         let open: Vec<_> =

@@ -1,29 +1,43 @@
 //! Decides from a few runs whether a build has a failure that shows only now and then.
 //!
-//! One run with the failure makes a build bad, because a correct cluster is never called invalid.
-//! A build is good after so many valid runs that a cautious estimate of a bad one's rate would hardly
-//! have given them all.
+//! One sequential test serves the baseline, the proof of a fix and `bisect`. It compares the runs of
+//! a plan on a *bad* build, which has the failure, with its runs on another build.
+//!
+//! One failure on the other build makes that bad too, because a correct cluster is never called
+//! invalid. Its passes are weighed by a Bayes factor: they are certain if the build is good, and
+//! have some probability if it is bad. The test stops once that probability is small enough. By
+//! Ville's inequality, looking after every run does not make a wrong answer more likely than this
+//! bound, on average over the rates that the bad build's runs leave plausible.
+//!
+//! The probability allows for two things:
+//!
+//! - The first failure of a plan is the reason why it was chosen, so it says nothing about its rate.
+//!   With a uniform prior, the rate then has the distribution Beta(failed, valid + 1).
+//! - A partial repair, or other timing, makes a failure rarer. So the other build, if it is bad, is
+//!   as likely to fail at half of the rate as at the whole.
 
 use checker::Validity;
 use serde::{Deserialize, Serialize};
 
-/// The chance of a wrong answer.
+/// The chance of a wrong "regression", and of a wrong answer of `bisect`.
 pub const ERROR_PROBABILITY_MAX: f64 = 0.05;
-/// The failures on a bad build from which its rate is estimated.
+/// A plan with so many failures has failed again after it was chosen, so it has a rate.
+pub const CONFIRMING_FAILURES: u32 = 2;
+/// A plan runs on a bad build until it has so many failures. More would save few passes.
 pub const FAILURES: u32 = 3;
 /// A build is given up once so many of its runs have no verdict, unless any has one.
 const UNDECIDED_MAX: u32 = 5;
 
 /// A bug that stays has a chance to be called fixed on every build, so that chance must be smaller.
-const WRONG_FIX_PROBABILITY_MAX: f64 = 0.0025;
-/// The failures that chose a reproducer flatter its rate, so a regression needs more passes too.
-const WRONG_REGRESSION_PROBABILITY_MAX: f64 = 0.01;
-/// A reproducer that would need more passes cannot prove a fix.
+const WRONG_FIX_PROBABILITY_MAX: f64 = 0.01;
+/// Passes that a bad build gives with at most this probability make a regression probable.
+const PROBABLE_MAX: f64 = 0.25;
+/// A plan that would need more passes decides nothing.
 const PASSES_MAX: u32 = 300;
 /// A rate changes with the code, so older runs count less once there are so many.
 const RECENT_RUNS_MAX: u32 = 60;
 
-/// The runs on one build.
+/// The runs of one plan on one build, or on builds that are alike.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Runs {
     pub valid: u32,
@@ -32,17 +46,26 @@ pub struct Runs {
 }
 
 /// What a build that is thought good says about a failure.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Comparison {
     Regression,
     AlsoInBaseline,
+    #[default]
     Undecided,
 }
 
 impl Runs {
+    pub(crate) const ONE_PASS: Self = Self { valid: 1, failed: 0, unknown: 0 };
+    pub(crate) const ONE_FAILURE: Self = Self { valid: 0, failed: 1, unknown: 0 };
+
     pub fn all(self) -> u32 {
-        self.valid.saturating_add(self.failed).saturating_add(self.unknown)
+        self.decided().saturating_add(self.unknown)
+    }
+
+    /// Returns the number of runs that have a verdict.
+    pub fn decided(self) -> u32 {
+        self.valid.saturating_add(self.failed)
     }
 
     pub(crate) fn add(&mut self, run: Validity) {
@@ -53,17 +76,14 @@ impl Runs {
         }
     }
 
-    /// Returns true if more runs would hardly tell whether the build is bad.
-    pub(crate) fn cannot_be_judged(self, runs_max: u32) -> bool {
-        let needed = if self.valid == 0 { UNDECIDED_MAX.min(runs_max) } else { runs_max };
-        self.failed == 0 && self.all() >= needed && self.unknown > self.valid
-    }
-
-    /// Returns the number of valid runs that clear another build of this one's failure. Each of
-    /// the `decisions` may be wrong, and all of them together as often as is allowed.
-    pub(crate) fn valid_needed(self, decisions: u32) -> u32 {
-        let rate = f64::from(self.failed) / f64::from(self.valid + self.failed) / 2.0;
-        ((ERROR_PROBABILITY_MAX / f64::from(decisions)).ln() / (1.0 - rate).ln()).ceil() as u32
+    /// Returns these and other runs of the same plan together.
+    #[must_use]
+    pub fn merge(self, other: Self) -> Self {
+        Self {
+            valid: self.valid.saturating_add(other.valid),
+            failed: self.failed.saturating_add(other.failed),
+            unknown: self.unknown.saturating_add(other.unknown),
+        }
     }
 
     /// Returns these runs and later ones, of which those with a verdict count.
@@ -78,58 +98,92 @@ impl Runs {
         }
     }
 
-    /// Returns the number of passes that prove a fix, unless that is too large.
+    /// Returns the expected number of runs until the next failure.
+    pub(crate) fn per_failure(self) -> f64 {
+        (f64::from(self.all()) + 1.0) / f64::from(self.failed.max(1))
+    }
+
+    /// Returns true if more runs would hardly tell whether the build is bad.
+    pub(crate) fn cannot_be_judged(self, runs_max: u32) -> bool {
+        let needed = if self.valid == 0 { UNDECIDED_MAX.min(runs_max) } else { runs_max };
+        self.failed == 0 && self.all() >= needed && self.unknown > self.valid
+    }
+
+    /// Returns the number of passes that prove a fix, unless no feasible number does.
     pub(crate) fn passes_for_fix(self) -> Option<u32> {
-        Some(self.passes_against(WRONG_FIX_PROBABILITY_MAX)).filter(|passes| *passes <= PASSES_MAX)
+        self.passes_against(WRONG_FIX_PROBABILITY_MAX)
     }
 
-    /// Returns the number of passes in a row that the failure gives with this probability at most.
-    fn passes_against(self, probability: f64) -> u32 {
-        // A partial repair, or other timing, can make a failure several times rarer.
-        let third =
-            f64::from(self.failed) / f64::from(self.valid.saturating_add(self.failed)) / 3.0;
-        let rate = self.lowest_rate().min(third);
-        if rate > 0.0 { (probability.ln() / (1.0 - rate).ln()).ceil() as u32 } else { u32::MAX }
+    /// Returns the number of passes on the baseline that make this failure a regression.
+    pub(crate) fn passes_for_regression(self) -> Option<u32> {
+        self.passes_against(ERROR_PROBABILITY_MAX)
     }
 
-    /// Returns the one-sided Clopper-Pearson bound of the rate, at 95 % confidence.
-    fn lowest_rate(self) -> f64 {
-        let runs = f64::from(self.valid.saturating_add(self.failed));
-        let chance_of_fewer = |rate: f64| {
-            let mut exactly = (1.0 - rate).powf(runs);
-            let mut sum = 0.0;
-            for failed in (0..self.failed.min(PASSES_MAX)).map(f64::from) {
-                sum += exactly;
-                exactly *= (runs - failed) / (failed + 1.0) * rate / (1.0 - rate);
+    /// Returns the number of passes that clear a version in a search with so many `decisions`, all
+    /// of which together may be wrong as often as one regression.
+    pub(crate) fn passes_for_bisection(self, decisions: u32) -> Option<u32> {
+        self.passes_against(ERROR_PROBABILITY_MAX / f64::from(decisions.max(1)))
+    }
+
+    /// Compares a baseline's runs with these of a bad build.
+    pub fn compare(self, baseline: Self) -> Comparison {
+        if baseline.failed > 0 {
+            Comparison::AlsoInBaseline
+        } else if self.probability_of(baseline.valid) <= ERROR_PROBABILITY_MAX {
+            Comparison::Regression
+        } else {
+            Comparison::Undecided
+        }
+    }
+
+    /// Returns true if a baseline's runs point to a regression, whether or not they decide.
+    pub(crate) fn is_probably_absent_from(self, baseline: Self) -> bool {
+        baseline.failed == 0 && self.probability_of(baseline.valid) <= PROBABLE_MAX
+    }
+
+    /// Returns the fewest passes that a bad build gives with this probability at most.
+    fn passes_against(self, probability_max: f64) -> Option<u32> {
+        let is_enough = |passes| self.probability_of(passes) <= probability_max;
+        let mut too_few = 0;
+        let mut enough = 8;
+        while !is_enough(enough) {
+            if enough == PASSES_MAX {
+                return None;
             }
-            sum
-        };
-        let mut bounds = 0.0..1.0;
-        for _ in 0..20 {
-            let middle = f64::midpoint(bounds.start, bounds.end);
-            if chance_of_fewer(middle) > 1.0 - ERROR_PROBABILITY_MAX {
-                bounds.start = middle;
+            too_few = enough;
+            enough = PASSES_MAX.min(2 * enough);
+        }
+        while enough - too_few > 1 {
+            let middle = u32::midpoint(too_few, enough);
+            if is_enough(middle) {
+                enough = middle;
             } else {
-                bounds.end = middle;
+                too_few = middle;
             }
         }
-        bounds.start
+        Some(enough)
     }
 
-    /// Compares a baseline's runs with these of a bad build. `None` if it needs more runs.
-    pub fn compare(self, baseline: Self, runs_max: u32) -> Option<Comparison> {
-        match baseline {
-            it if it.failed > 0 => Some(Comparison::AlsoInBaseline),
-            it if self.failed >= FAILURES
-                && it.valid >= self.passes_against(WRONG_REGRESSION_PROBABILITY_MAX) =>
-            {
-                Some(Comparison::Regression)
-            }
-            it if it.all() >= runs_max || it.cannot_be_judged(runs_max) => {
-                Some(Comparison::Undecided)
-            }
-            _ => None,
+    /// Returns the probability that another bad build passes so many runs in a row. Its inverse is
+    /// the Bayes factor for a good build.
+    fn probability_of(self, passes: u32) -> f64 {
+        if self.failed < CONFIRMING_FAILURES {
+            return 1.0;
         }
+        let passes = passes.min(PASSES_MAX);
+        let failed = f64::from(self.failed);
+        let valid = f64::from(self.valid);
+        // Half of the rate is the whole rate in a random half of the runs. So its probability is
+        // that of the whole rate, averaged over a binomial number of runs.
+        let mut at_whole_rate = 1.0;
+        let mut binomial = 0.5_f64.powf(f64::from(passes));
+        let mut at_half_rate = binomial;
+        for before in (0..passes).map(f64::from) {
+            at_whole_rate *= (valid + 1.0 + before) / (failed + valid + 1.0 + before);
+            binomial *= (f64::from(passes) - before) / (before + 1.0);
+            at_half_rate += binomial * at_whole_rate;
+        }
+        f64::midpoint(at_whole_rate, at_half_rate)
     }
 }
 
@@ -138,8 +192,12 @@ mod tests {
     use super::*;
     use rand::{RngExt, SeedableRng, rngs::StdRng};
 
-    /// Compares builds that fail at these rates. One run in ten has no verdict, and the baseline has
-    /// the runs of two nights.
+    fn runs(failed: u32, valid: u32) -> Runs {
+        Runs { valid, failed, unknown: 9 }
+    }
+
+    /// Compares builds that fail at these rates, and looks after every run. A failure has chosen
+    /// the plan, and one run in ten has no verdict.
     fn compared(tonight: f64, baseline: f64, seed: u64) -> Comparison {
         let mut random = StdRng::seed_from_u64(seed);
         let mut run = |rate| match (random.random_bool(0.1), random.random_bool(rate)) {
@@ -147,16 +205,15 @@ mod tests {
             (false, true) => Validity::Invalid,
             (false, false) => Validity::Valid,
         };
-        let (mut own, mut other) = (Runs::default(), Runs::default());
-        while own.failed < FAILURES && own.all() < 10 {
+        let mut own = Runs::ONE_FAILURE;
+        while own.failed < FAILURES && own.all() < 12 {
             own.add(run(tonight));
         }
-        loop {
-            match own.compare(other, 80) {
-                Some(answer) => return answer,
-                None => other.add(run(baseline)),
-            }
+        let mut other = Runs::default();
+        while own.compare(other) == Comparison::Undecided && other.all() < 80 {
+            other.add(run(baseline));
         }
+        own.compare(other)
     }
 
     #[test]
@@ -166,32 +223,52 @@ mod tests {
                 (0..1_000).filter(|seed| compared(rate, baseline, *seed) == answer).count()
             };
             assert_eq!(count(0.0, Comparison::AlsoInBaseline), 0);
-            assert!(rate < 0.5 || count(0.0, Comparison::Regression) > 850, "{rate}");
+            let right = count(0.0, Comparison::Regression);
+            assert!(rate < 0.5 || right > 850, "{rate}");
             for baseline in [rate, 0.7 * rate] {
                 let wrong = count(baseline, Comparison::Regression);
-                let right = count(0.0, Comparison::Regression);
+                println!("rates {rate} and {baseline}: {wrong} wrong, {right} right");
                 assert!(20 * wrong < wrong + right, "{rate}, {baseline}: {wrong} and {right}");
             }
         }
     }
 
     #[test]
-    fn the_fewer_failures_were_seen_the_more_passes_prove_a_fix() {
-        let runs = |(failed, valid)| Runs { valid, failed, unknown: 9 };
-        assert!((runs((3, 7)).lowest_rate() - 0.0873).abs() < 1e-4, "as in the tables");
-        let passes = [(3, 0), (2, 0), (3, 3), (3, 7), (1, 0), (1, 9), (0, 0)].map(runs);
-        assert_eq!(
-            passes.map(Runs::passes_for_fix),
-            [Some(15), Some(24), Some(37), Some(66), Some(117), None, None]
-        );
+    fn the_probability_is_that_of_an_integral_over_the_rate() {
+        let rates = || (0..10_000).map(|step| (f64::from(step) + 0.5) / 10_000.0);
+        // Of three failures in eight runs, the first does not count.
+        let weight = |rate: f64| rate.powi(2) * (1.0 - rate).powi(5);
+        let passes = |rate: f64| f64::midpoint((1.0 - rate).powi(12), (1.0 - rate / 2.0).powi(12));
+        let weighted: f64 = rates().map(|rate| weight(rate) * passes(rate)).sum();
+        let expected = weighted / rates().map(weight).sum::<f64>();
+        assert!((runs(3, 5).probability_of(12) - expected).abs() < 1e-6);
     }
 
     #[test]
-    fn runs_without_a_verdict_and_an_unmeasured_rate_decide_nothing() {
-        let runs = |valid, failed, unknown| Runs { valid, failed, unknown };
-        assert_eq!(runs(0, 3, 0).compare(runs(11, 0, 6), 40), None);
-        assert_eq!(runs(0, 3, 0).compare(runs(12, 0, 0), 40), Some(Comparison::Regression));
-        assert_eq!(runs(0, 3, 0).compare(runs(0, 0, 5), 40), Some(Comparison::Undecided));
-        assert_eq!(runs(0, 2, 0).compare(runs(40, 0, 0), 40), Some(Comparison::Undecided));
+    fn the_rarer_a_failure_is_the_more_passes_decide() {
+        for (own, regression, fix) in [
+            (runs(10, 0), Some(4), Some(7)),
+            (runs(4, 0), Some(6), Some(10)),
+            (runs(3, 0), Some(6), Some(12)),
+            (runs(2, 0), Some(9), Some(21)),
+            (runs(3, 3), Some(15), Some(30)),
+            (runs(3, 5), Some(20), Some(42)),
+            (runs(2, 200), None, None),
+            (runs(1, 0), None, None),
+            (runs(0, 0), None, None),
+        ] {
+            assert_eq!((own.passes_for_regression(), own.passes_for_fix()), (regression, fix));
+        }
+    }
+
+    #[test]
+    fn only_enough_passes_make_a_regression_and_one_failure_refutes_it() {
+        let own = runs(3, 5);
+        assert_eq!(own.compare(runs(0, 20)), Comparison::Regression);
+        assert_eq!(own.compare(runs(1, 99)), Comparison::AlsoInBaseline);
+        assert_eq!(own.compare(runs(0, 12)), Comparison::Undecided);
+        assert!(own.is_probably_absent_from(runs(0, 12)));
+        assert!(!own.is_probably_absent_from(runs(0, 2)));
+        assert_eq!(runs(1, 0).compare(runs(0, 999)), Comparison::Undecided);
     }
 }

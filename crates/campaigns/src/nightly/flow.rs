@@ -128,6 +128,7 @@ fn finish(results: &mut Results, options: &NightlyOptions) -> Result<(), Campaig
     for row in open_bugs::untested(results) {
         results.journal.ended(row)?;
     }
+    results.close_quiet_bugs()?;
     results.journal.is_over()?;
     clean_up::after(results, options.disk_limit);
     Ok(())

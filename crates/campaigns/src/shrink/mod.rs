@@ -35,8 +35,8 @@ use judge::RunVerdict;
 use plan::Plan;
 use run::{interrupt, preflight::consent};
 use run_directory::shown_path;
-pub(crate) use runner::{AttemptObserver, Runner, Stop};
-pub(crate) use search::{Depth, Search, cut};
+pub(crate) use runner::{AttemptObserver, Runner, Stop, Tried};
+pub(crate) use search::{Depth, Search, cut, trigger_alone};
 use std::{
     path::{Path, PathBuf},
     time::Duration,

@@ -36,6 +36,8 @@ pub struct Runner {
     pub effort: Effort,
     /// The attempts that could not be executed.
     not_executed: Streak,
+    /// True if an attempt has failed on the cluster that is held.
+    is_cluster_suspect: bool,
 }
 
 /// Sees every attempt before its files are removed, whatever the attempt was meant to show.
@@ -57,6 +59,8 @@ pub struct Effort {
 pub struct Tried {
     pub(crate) attempt: Attempt,
     pub(crate) took: Duration,
+    /// False if an earlier failure on its cluster may have caused its result.
+    pub(crate) is_independent: bool,
     worked_ms: u64,
 }
 
@@ -100,6 +104,7 @@ impl Runner {
             observer: None,
             effort: Effort::default(),
             not_executed: Streak::default(),
+            is_cluster_suspect: false,
         })
     }
 
@@ -177,7 +182,9 @@ impl Runner {
         self.effort.attempts += 1;
         self.effort.took += took;
         self.effort.worked += Duration::from_millis(worked_ms).min(took);
-        Ok(Tried { attempt, took, worked_ms })
+        let is_independent = is_fresh || !self.earlier.is_empty() || !self.is_cluster_suspect;
+        self.is_cluster_suspect = !is_independent || attempt.validity() == Validity::Invalid;
+        Ok(Tried { attempt, took, is_independent, worked_ms })
     }
 
     /// Returns how long the clients worked, or an error once too many attempts did not run.

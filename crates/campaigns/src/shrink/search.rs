@@ -5,6 +5,9 @@
 //! reference, and `leaps` and `episodes` follow. Then each part of the plan has a value tree
 //! (`trees`), which is simplified while its plan still fails and complicated when not.
 //!
+//! A real cluster can fail once for a reason that is not in its plan, such as a replica that PD has
+//! moved. So a guess, and a plan with fewer faults, must fail again before the search builds on it.
+//!
 //! The smallest plan is confirmed on fresh clusters. If it hardly fails there, that result replaces
 //! its step, and the steps are repeated from the journal without it.
 
@@ -47,6 +50,11 @@ pub enum Depth {
 pub fn cut(plan: &Plan, clue: Option<&Clue>) -> Plan {
     let cut = clue.map(|clue| Suspects::new(plan, clue).generous());
     cut.filter(|cut| cut.check().is_ok()).unwrap_or_else(|| plan.clone())
+}
+
+/// Returns a short plan whose only faults cause the event that the clue blames, if it blames one.
+pub fn trigger_alone(plan: &Plan, clue: &Clue) -> Option<Plan> {
+    Suspects::new(plan, clue).repeating(clue.trigger?).filter(|short| short.check().is_ok())
 }
 
 impl Search<'_> {
@@ -138,8 +146,21 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Tries guesses until one fails more than once.
+    /// Keeps the next guess that fails, and then fails again.
+    fn first_confirmed(&mut self, guesses: Vec<Guess>) -> Result<(), Stop> {
+        for Guess { plan, number, pass } in guesses {
+            if let Some(failed) = self.trial.probe(&plan, number, pass)?
+                && self.trial.measure(&failed.plan)?.failed > 0
+            {
+                return self.keep(failed.plan);
+            }
+        }
+        Ok(())
+    }
+
+    /// Tries guesses until one fails more than once. One that fails only once is taken back.
     fn follow(&mut self, guesses: Vec<Guess>) -> Result<(), Stop> {
+        let start = self.best.clone();
         let mut guesses = guesses.into_iter();
         while let Some(failed) = self.first_failing(&mut guesses)? {
             self.try_without_faults()?;
@@ -147,6 +168,7 @@ impl Search<'_> {
             if self.settle()? {
                 break;
             }
+            self.keep(start.clone())?;
         }
         Ok(())
     }
@@ -158,7 +180,7 @@ impl Search<'_> {
             let mut plan = self.best.clone();
             plan.faults.clear();
             plan.name_its_faults();
-            self.first_failing(&mut std::iter::once(Guess { plan, number: 1, pass: 0 }))?;
+            self.first_confirmed(vec![Guess { plan, number: 1, pass: 0 }])?;
         }
         Ok(())
     }
@@ -167,7 +189,7 @@ impl Search<'_> {
     fn narrow(&mut self, clue: Option<&Clue>) -> Result<(), Stop> {
         let others = self.best.faults.iter().filter(|it| !it.fault.is_background()).count();
         if let Some(clue) = clue.filter(|_| others > FEW) {
-            self.first_failing(&mut guesses::narrower(&self.best, clue).into_iter())?;
+            self.first_confirmed(guesses::narrower(&self.best, clue))?;
         }
         Ok(())
     }

@@ -16,17 +16,20 @@ use super::{
     journal::{ShrinkJournal, ShrinkStep, TrialPurpose},
     odds::{Counts, Reference},
     runner::{Runner, Stop, Tried},
-    suspects::FEW,
 };
 use crate::{
     CampaignError,
     attempts::{Attempt, Sought, Streak, held::Reuse},
     earlier_rounds::EarlierRounds,
     replay::runs,
+    statistics::Runs,
 };
 use checker::Validity;
 use plan::Plan;
-use std::{collections::BTreeSet, time::Duration};
+use std::{
+    collections::BTreeSet,
+    time::{Duration, Instant},
+};
 
 /// The steps leave time for so many runs that confirm their result.
 const CONFIRMING_RUNS: u32 = 3;
@@ -41,8 +44,9 @@ pub struct Trial<'a> {
     pub runner: &'a mut Runner,
     pub sought: Sought,
     pub reference: Reference,
-    /// True once any plan has failed.
+    /// True once any plan has failed, and once one has in this process.
     pub has_recurred: bool,
+    pub has_failed_now: bool,
     /// The runs of this process that were to confirm a plan, for the last such plan.
     confirming: Option<Confirming>,
     /// The last failed attempt of the current step, and of the last plan that was kept.
@@ -51,10 +55,12 @@ pub struct Trial<'a> {
     /// The plans that are known to get a verdict: the last that passed, and the last that was kept.
     passed: Option<Plan>,
     pub(super) best: Option<Plan>,
-    /// The number of runs of the result on another build, for which the steps leave time.
-    pub later_runs: u32,
-    /// The time that they leave in any case.
-    pub spare: Duration,
+    /// From this time on no further plan is begun, but the last one is still confirmed.
+    pub pauses_at: Option<Instant>,
+    /// A plan that is confirmed already, with its earlier rounds.
+    pub reproducer: Option<(Plan, EarlierRounds)>,
+    /// The attempts of this process that happened to run it, and can count for its rate.
+    pub runs_of_reproducer: Runs,
     /// The attempts at plans with neither faults nor earlier rounds.
     pub without_faults: Counts,
     /// The numbers of their steps, which a search can pass more than once.
@@ -127,8 +133,10 @@ impl<'a> Trial<'a> {
             kept,
             passed: None,
             best: None,
-            later_runs: 0,
-            spare: Duration::ZERO,
+            has_failed_now: false,
+            pauses_at: None,
+            reproducer: None,
+            runs_of_reproducer: Runs::default(),
             without_faults: Counts::default(),
             counted: BTreeSet::new(),
             time,
@@ -200,11 +208,16 @@ impl<'a> Trial<'a> {
         }
         let (most, reference) = (self.journal.attempts_per_step(), self.reference);
         let detail = difference::between(best, candidate);
+        // PD moves and splits regions by itself, and so can once stand in for a missing fault.
+        let needs_two_failures = candidate.faults.len() < best.faults.len() && !is_simulated(best);
+        let goes_on = |counts: Counts| {
+            let is_unconfirmed = needs_two_failures && counts.failed == 1 && counts.attempts < most;
+            counts.attempts == 0
+                || reference.keeps(counts, most).is_none_or(|is_kept| is_kept && is_unconfirmed)
+        };
         let step = match self.journal.answer(&self.hash(candidate)?) {
             Some(step) => self.counted(candidate, step.clone()),
-            None => self.step(candidate, TrialPurpose::Step, &detail, |it| {
-                it.attempts == 0 || reference.keeps(it, most).is_none()
-            })?,
+            None => self.step(candidate, TrialPurpose::Step, &detail, goes_on)?,
         };
         Ok(step.seed.filter(|_| self.keeps(&step)).map(|seed| seeded(candidate, seed)))
     }
@@ -229,6 +242,9 @@ impl<'a> Trial<'a> {
     /// Runs a kept plan on `times` fresh clusters, or until its rate is too low. If the time ends
     /// first, the runs so far decide, and no run at all counts as often.
     pub(crate) fn fails_often(&mut self, plan: &Plan, times: u32) -> Result<bool, Stop> {
+        if self.is_reproducer(plan) {
+            return Ok(true);
+        }
         let reference = self.reference;
         let is_hopeless = |it: Counts| {
             let next = Counts { attempts: it.attempts + 1, failed: 1, ..it };
@@ -246,6 +262,13 @@ impl<'a> Trial<'a> {
             }
             Err(stop) => Err(stop),
         }
+    }
+
+    fn is_reproducer(&self, plan: &Plan) -> bool {
+        let tonight = |plan: &Plan| self.runner.settings.applied_to(plan.clone());
+        self.reproducer.as_ref().is_some_and(|(own, rounds)| {
+            rounds.len() == self.earlier().len() && tonight(own) == tonight(plan)
+        })
     }
 
     /// Returns the runs of this process that were to confirm a plan.
@@ -273,6 +296,10 @@ impl<'a> Trial<'a> {
         if let Some(step) = self.journal.tried(&plan_hash, purpose) {
             self.has_recurred |= step.failed > 0;
             return Ok(self.counted(candidate, step.clone()));
+        }
+        let is_new_plan = matches!(purpose, TrialPurpose::Step | TrialPurpose::Probe);
+        if is_new_plan && self.pauses_at.is_some_and(|pause| Instant::now() >= pause) {
+            return Err(Stop::TimeIsOver);
         }
         if purpose == TrialPurpose::Rate {
             let so_far = Confirmed::default();
@@ -384,12 +411,17 @@ impl<'a> Trial<'a> {
         if let Some(Confirming { so_far, .. }) = self.confirming.as_mut().filter(|_| confirms) {
             so_far.add(Confirmed::of(counts, tried.took));
         }
+        if tried.is_independent && self.is_reproducer(plan) {
+            self.runs_of_reproducer.add(self.sought.answer(&tried.attempt));
+        }
         let attempt = tried.attempt;
         if counts.failed == 0 {
             attempt.discard();
             return Ok(());
         }
-        (self.has_recurred, step.seed) = (true, Some(plan.config.seed));
+        self.has_recurred = true;
+        self.has_failed_now = true;
+        step.seed = Some(plan.config.seed);
         if let (TrialPurpose::Probe, Ok(judged)) = (step.purpose, &attempt.judged) {
             step.clue = Clue::of(plan, judged, &self.sought.failure);
         }
@@ -400,19 +432,14 @@ impl<'a> Trial<'a> {
     /// Returns the time that a step must leave, once there is something to confirm.
     pub(crate) fn time_to_confirm(&self, plan: &Plan) -> Duration {
         if !self.has_recurred || plan.config.target.capabilities().virtual_time {
-            return self.spare;
+            return Duration::ZERO;
         }
         let worked_ms = self.reference.counts().map(|it| it.worked_ms / u64::from(it.attempts));
         let worked = Duration::from_millis(worked_ms.unwrap_or(plan.config.time_ms));
         let each = self.runner.deadline.overhead(true) + worked;
         // The last of them begins only if it could run to its end.
         let last = self.runner.cost(plan, true);
-        let own = (each.saturating_mul(CONFIRMING_RUNS - 1) + last).min(self.time / 3);
-        // The checks that are not skipped take about as long as the start of a cluster.
-        let passing = self.runner.cost(plan, !plan.execution.is_brief);
-        let is_small = plan.faults.len() <= FEW && self.reference.counts().is_some();
-        let later_runs = if is_small { self.later_runs } else { self.later_runs.min(1) };
-        own + passing.saturating_mul(later_runs).min(self.time * 2 / 5).max(self.spare)
+        (each.saturating_mul(CONFIRMING_RUNS - 1) + last).min(self.time / 3)
     }
 }
 

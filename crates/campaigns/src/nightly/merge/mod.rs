@@ -13,7 +13,7 @@ pub mod shards;
 use super::{
     clean_up, load,
     records::{
-        bugs::Observation,
+        bugs::{Observation, Triaged},
         clock,
         failing_plans::FailingPlans,
         folders::{self, JOURNAL, name_of},
@@ -38,7 +38,10 @@ use histories::Shard;
 use jiff::Timestamp;
 use run_directory::{latest::follow, plain_file};
 use shards::{Excluded, ShardNight, Shards};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 use text::complain;
 
 /// The options of a merge.
@@ -227,6 +230,7 @@ pub(crate) fn merged(
         Results { matrix, skipped, ..Results::new(night, journal, stored, args.exit_codes) };
     results.count_bugs()?;
     remove_replaced_plans(&results, &FailingPlans::of(nights.path()));
+    results.close_quiet_bugs()?;
     clean_up::after(&mut results, bytes_max);
     Ok(results)
 }
@@ -253,7 +257,9 @@ fn count_bugs(store: &mut BugStore, shards: &[ShardNight], night: &str) {
         store.count(Observation::of_runs(&journal.header, &journal.rows, night));
         journals.push(journal);
     }
-    journals.sort_by_key(|journal| journal.triaged.iter().filter(|it| !it.finished).count());
+    journals.sort_by_cached_key(|journal| {
+        Triaged::totals(&journal.triaged).iter().filter(|total| !total.finished).count()
+    });
     for journal in journals {
         store.count(journal.observations(&[], night));
     }
@@ -329,7 +335,7 @@ fn adopt(row: &mut Record, from: &Path, night: &Path) {
 fn adopt_triage(shards: &mut [ShardNight], night: &Path) {
     for ShardNight { folder, journal, .. } in shards {
         let shard = journal.header.shard;
-        let copy = |file: &str| {
+        let copy_anew = |file: &str| {
             let name = Path::new(file).file_name()?;
             let mut to = complain(folders::failing(night))?.join(name);
             if to.exists() {
@@ -337,11 +343,16 @@ fn adopt_triage(shards: &mut [ShardNight], night: &Path) {
             }
             copied(file, folder, &to, night)
         };
+        // Several steps on a bug name the same file.
+        let mut copies = BTreeMap::new();
+        let mut copy =
+            |file: &str| copies.entry(file.to_owned()).or_insert_with(|| copy_anew(file)).clone();
         for result in &mut journal.triaged {
             if !shard.is_whole() {
                 result.label = format!("shard-{}.{}", shard.number, result.label);
             }
-            result.episode = result.episode.as_deref().and_then(copy);
+            result.episode = result.episode.as_deref().and_then(&mut copy);
+            result.run = None;
             if let Some(reproducer) = &mut result.reproducer {
                 reproducer.archive = copy(&reproducer.archive).unwrap_or_default();
             }

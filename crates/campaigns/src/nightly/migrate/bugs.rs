@@ -151,6 +151,7 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
     for target in &mut bug.targets {
         target.fixed.clone_from(&view.fixed);
     }
+    bug.follow_up.closed.clone_from(&view.closed);
     bug.plans
         .extend(view.plans.iter().chain([&view.key]).filter_map(|name| saved.get(name)).cloned());
     let view = view.clone();

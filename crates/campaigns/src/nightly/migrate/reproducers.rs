@@ -74,7 +74,7 @@ pub fn add_listed(bug: &mut Bug, view: &BugView, nights: &Path, past: &[PastNigh
             view.triage.iter().any(|own| own.night == night.name) || Some(&plan.id) == id.as_ref()
         };
         let own = journal.triaged.into_iter().filter(|result| result.key == view.key);
-        own.filter_map(|result| result.plan).find(is_last)
+        own.filter_map(|result| result.plan).rfind(is_last)
     });
     let plan = recorded.or_else(|| read(&FailingPlans::of(nights).file(&view.key), bug))?;
     add(bug, plan, view.rate.unwrap_or_default(), view.triage.clone());

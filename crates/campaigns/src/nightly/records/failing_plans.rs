@@ -41,7 +41,7 @@ pub struct FailingPlans {
 impl FailingPlan {
     /// Returns the label of the step that repeats it.
     pub fn label(&self) -> String {
-        format!("again.{}", self.name)
+        label_of(&self.name)
     }
 
     /// Returns true if the run that failed first ended with an error, and not with a bug.
@@ -53,6 +53,11 @@ impl FailingPlan {
     pub fn first_run(&self) -> &str {
         self.name.strip_prefix(CRASH).unwrap_or(&self.name)
     }
+}
+
+/// Returns the label of the step that repeats the saved plan of this name.
+pub fn label_of(name: &str) -> String {
+    format!("again.{name}")
 }
 
 /// Returns a plan without its seed, the values drawn from it, and the version that drew it.

@@ -6,8 +6,8 @@
 //! (with `"shard":"I/N"` if it is one of several, the checksums of named `"files"`, and the
 //! `"server-settings"` of each target), then a line for each step: `{"begun":LABEL}`,
 //! `{"ended":ROW}` ([`Record`]), at last `{"over":TIME}`. Until a run has ended,
-//! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. The triage
-//! of a bug ends with `{"triaged":RESULT}` ([`Triaged`]). The header
+//! `{"so-far":ROW}` has what is known of it: its step and builds, and later its failure. Each step
+//! of a bug's triage ends with `{"triaged":RESULT}` ([`Triaged`]). The header
 //! of a merge has `"merged":true`. [`crate::journal`] reads and writes the lines.
 
 use super::{
@@ -67,9 +67,9 @@ pub struct NightJournal {
     pub interrupted: BTreeSet<String>,
     /// What is known of the runs that have not ended, by label.
     pub open: BTreeMap<String, Record>,
-    /// The results of the bugs that have been triaged.
+    /// The results of the steps of triage, in order.
     pub(crate) triaged: Vec<Triaged>,
-    /// The number of all such results, also of those that a later one has replaced.
+    /// The number of all such results, also of those that a resumed night has dropped.
     triages: u64,
     /// The time of the end, once the night is over.
     pub over: Option<String>,
@@ -138,10 +138,10 @@ impl NightJournal {
             Line::Triaged(mut result) => {
                 self.interrupted.remove(&result.label);
                 result.seconds = clamped(result.seconds);
+                result.baseline_seconds = clamped(result.baseline_seconds);
                 result.ended_after_s = clamped(result.ended_after_s);
                 self.triages += 1;
                 result.number = self.triages;
-                self.triaged.retain(|own| own.label != result.label);
                 self.triaged.push(*result);
             }
             Line::Over(at) => self.over = Some(at),
@@ -181,7 +181,7 @@ impl NightJournal {
         self.note(Line::Ended(Box::new(row)))
     }
 
-    /// Records the result of a bug's triage.
+    /// Records the result of a step of triage.
     pub(crate) fn note_triaged(&mut self, result: Triaged) -> Result<(), CampaignError> {
         self.note(Line::Triaged(Box::new(result)))
     }

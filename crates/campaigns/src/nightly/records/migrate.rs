@@ -90,10 +90,16 @@ pub fn step(text: &str, kind: StepReason, settings: &NightSettings) -> Step {
     }
 }
 
-/// Completes a bug's record from a release that stored no server settings. The settings of its
-/// plans are unknown, which is written as one empty list.
+/// Completes a bug's record from an earlier release. If that stored no server settings, those of
+/// its plans are unknown, which is written as one empty list.
 pub fn complete_bug(bug: &mut Bug) {
     if bug.settings.is_empty() && bug.shown.nights > 0 {
         bug.settings.push(Vec::new());
+    }
+    // Only its reason told that more passes on the baseline would decide nothing.
+    let reproduced = bug.reproducer.as_mut().and_then(|reproducer| reproducer.triage.as_mut());
+    if let Some(baseline) = reproduced.and_then(|triage| triage.result.baseline.as_mut()) {
+        let reason = baseline.reason.as_deref().unwrap_or_default();
+        baseline.is_final |= reason.starts_with("the panic may be a debug assertion");
     }
 }

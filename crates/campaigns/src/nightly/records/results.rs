@@ -1,11 +1,16 @@
 //! [`Results`]: what a nightly run has found so far, and what the earlier ones have left.
 
 use super::{
+    bugs::Moment,
     folders::name_of,
     journal::NightJournal,
     nights::{bug_store::BugStore, past::PastNight, stored::Stored},
 };
-use crate::{CampaignError, ExitCodes, ledger::Skipped, nightly::settings::matrix::Matrix};
+use crate::{
+    CampaignError, ExitCodes,
+    ledger::{Record, RunOutcome, Skipped},
+    nightly::settings::matrix::Matrix,
+};
 use std::path::{Path, PathBuf};
 
 /// All that a summary is made from.
@@ -52,6 +57,20 @@ impl Results {
     /// Returns the folder of all nights.
     pub fn nights(&self) -> &Path {
         self.folder.parent().unwrap_or(&self.folder)
+    }
+
+    /// Counts a nightly run that has come to its end for the bugs that it has not shown, and closes
+    /// those that have long been quiet. One in which no run had a verdict does not count.
+    pub fn close_quiet_bugs(&mut self) -> Result<(), CampaignError> {
+        let has_verdict = |row: &Record| {
+            matches!(row.outcome, RunOutcome::Valid | RunOutcome::Known | RunOutcome::Invalid)
+        };
+        if self.journal.rows.iter().any(|row| row.kind.is_run() && has_verdict(row)) {
+            let night = name_of(&self.folder);
+            let began = self.journal.header.began.clone();
+            self.store.bugs.end_night(&Moment { night, began, build: String::new() });
+        }
+        self.store.save()
     }
 
     /// Updates the bugs' records from the journal, and saves them. A merge only saves them, because

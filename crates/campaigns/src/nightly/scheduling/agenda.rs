@@ -65,7 +65,7 @@ impl Sources<'_> {
         saved.sort_by_cached_key(|it| earlier.last_pass(&it.label()));
         for plan in saved.iter().filter(|it| self.is_due(it)) {
             let label = plan.label();
-            let is_fixed = self.bugs.are_fixed(&plan.name);
+            let is_fixed = self.bugs.are_resolved(&plan.name);
             if !is_fixed && self.bugs.0.get(&plan.name).is_some_and(Bug::is_followed) {
                 tests.reproducers.push(label);
             } else if !is_fixed && earlier.last_pass(&label).is_none() {

@@ -8,7 +8,7 @@
 //! the next test that fits the time left. A *job* is one parallel worker. *Triage* searches for a
 //! bug's reproducer (a small plan that shows it), or reruns that to prove a fix.
 
-use super::{repeats, triage_queue::TriageQueue};
+use super::{repeats, triage_queue};
 use crate::{
     CampaignError,
     agenda::{Agenda, Test},
@@ -16,7 +16,7 @@ use crate::{
     executor::{Campaign, Executor, Task},
     ledger::{Ledger, Record},
     nightly::{
-        records::{bugs::Triaged, nights::earlier::Earlier, results::Results},
+        records::{nights::earlier::Earlier, results::Results},
         steps::{Due, Steps, recorder, self_test_try::SelfTest},
         triage::Triage,
         views::table,
@@ -37,7 +37,7 @@ pub struct Night<'a> {
     results: &'a Arc<Mutex<Results>>,
     agenda: Agenda,
     /// `None` if the settings switch it off.
-    triage: Option<(TriageQueue, Triage)>,
+    triage: Option<Triage>,
     /// The time that the nightly run had used before it was resumed. Zero for a new one.
     used_before_resume: Duration,
     /// When this process started or resumed the nightly run.
@@ -68,7 +68,7 @@ impl<'a> Night<'a> {
             steps,
             results,
             agenda,
-            triage: triage.map(|triage| (TriageQueue::new(&so_far, steps.targets), triage)),
+            triage,
             used_before_resume: Duration::from_millis(so_far.journal.clock_ms()),
             resumed: Instant::now(),
             is_self_testing: true,
@@ -100,8 +100,12 @@ impl<'a> Night<'a> {
         loop {
             executor.run_inspecting(self, ledger, inspect)?;
             if !self.triage_all()? {
-                return Ok(());
+                break;
             }
+        }
+        match &self.triage {
+            Some(triage) if !attempts.are_interrupted() => triage.finish(steps.targets, results),
+            _ => Ok(()),
         }
     }
 
@@ -124,24 +128,23 @@ impl<'a> Night<'a> {
 
     /// Triages the bugs that are due. Returns false if none was due, or if it was interrupted.
     fn triage_all(&self) -> Result<bool, CampaignError> {
-        let Some((queue, triage)) = &self.triage else { return Ok(false) };
+        let Some(triage) = &self.triage else { return Ok(false) };
         let targets = self.steps.targets;
         let mut has_triaged = false;
         while !self.steps.children.are_interrupted() {
-            let left_ms = self.limit().saturating_sub(self.used()).as_millis() as u64;
-            let Some(due) = queue.next(&self.results.lock(), targets, left_ms) else {
+            let results = self.results.lock();
+            let allowed = Duration::from_millis(triage_queue::left_ms(&results.journal));
+            let left = self.limit().saturating_sub(self.used()).min(allowed);
+            let question = triage_queue::first(triage.open_questions(&results, targets));
+            drop(results);
+            let Some(question) = question.filter(|_| !left.is_zero()) else {
                 return Ok(has_triaged);
             };
-            if !due.time.is_zero() {
-                self.show_step(&format!("triage of {}", due.bug.shown.found.title));
-            }
-            self.results.lock().journal.begun(&due.first_result().label)?;
-            let Some(result) = self.steps.apart(|| triage.run(&due, targets, self.results)) else {
-                break;
-            };
-            let result = Triaged { ended_after_s: self.now_ms() as f64 / 1e3, ..result };
-            let result = recorder::triaged(&mut self.results.lock(), result)?;
-            self.progress.line(&table::triaged(&result));
+            self.show_step(&format!("triage of {}", question.title));
+            let clock = Duration::from_millis(self.now_ms());
+            let advance = || triage.advance(&question, left, clock, targets, self.results);
+            let Some(line) = self.steps.apart(advance)? else { break };
+            self.progress.line(&line);
             has_triaged = true;
         }
         Ok(false)
@@ -154,8 +157,17 @@ impl<'a> Night<'a> {
             let next_try = SelfTest::next(&self.steps.header, &self.results.lock().journal.rows);
             return Ok(next_try.map(Due::SelfTest));
         }
-        if let Some((queue, _)) = &self.triage {
-            self.agenda.reserve(queue.reserved_ms(&self.results.lock(), self.steps.targets));
+        if let Some(triage) = &self.triage {
+            let results = self.results.lock();
+            let questions = triage.open_questions(&results, self.steps.targets);
+            // A matrix may need all of its time to pass.
+            let is_sweep = results.journal.header.settings.sweep == Some(true);
+            let is_needed = questions.iter().any(|question| is_sweep || question.is_new_bug);
+            self.agenda.reserve(if is_needed {
+                triage_queue::left_ms(&results.journal)
+            } else {
+                0
+            });
         }
         let test = self.agenda.next(job, self.now_ms())?;
         let mut results = self.results.lock();

@@ -1,125 +1,82 @@
-//! What a nightly run owes to the bugs of earlier ones: it does not pass while the saved plan of an
-//! open bug cannot run, or has had no verdict since it failed. Plans that have passed since take turns.
+//! What a nightly run owes to the bugs of earlier ones: it does not pass a build that has shown an
+//! open bug, unless a plan of that bug has passed since. A later build owes nothing, because the
+//! proof of a fix may take several nights, or be impossible.
 
 use crate::{
-    ledger::{Record, RunOutcome, Skip, StepReason},
+    ledger::{Record, RunOutcome, StepReason},
     nightly::records::{
-        failing_plans::FailingPlans, folders::shown, nights::earlier::Earlier, results::Results,
+        bugs::{Bug, distinct_builds},
+        results::Results,
     },
 };
 
-/// Returns a row for each such plan. A nightly run that has failed needs none.
+/// Returns a row for each such bug. A nightly run that has failed needs none.
 pub fn untested(results: &Results) -> Vec<Record> {
-    let Results { folder, journal, skipped, past, .. } = results;
-    let rows = journal.rows_so_far();
+    let rows = results.journal.rows_so_far();
     if rows.iter().any(|row| row.outcome == RunOutcome::Invalid) {
         return Vec::new();
     }
-    let earlier = Earlier::of(past);
-    let bugs = &results.store.bugs;
-    let mut all = Vec::new();
-    for saved in FailingPlans::of(folder.parent().unwrap_or(folder)).all() {
-        let is_bug = !saved.is_of_error() || bugs.of_plan(&saved.name).next().is_some();
-        if !is_bug || bugs.are_fixed_or_declared(&saved.name) {
-            continue;
-        }
-        let label = saved.label();
-        let has_passed = earlier.last_pass(&label).is_some();
-        let skip = skipped.iter().find(|it| it.label == label).map(|it| &it.reason);
-        let undecided = rows.iter().find(|row| row.label == label && row.is_tolerated());
-        let why = match (skip, undecided) {
-            (Some(reason @ Skip::Unusable(_)), _) => reason.to_string(),
-            (Some(reason), _) if !has_passed => reason.to_string(),
-            (None, Some(row)) if !has_passed => format!("came to no verdict: {}", row.reason()),
-            _ => continue,
-        };
+    let builds = distinct_builds(&rows);
+    let shard = results.journal.header.shard;
+    let is_untested = |bug: &&Bug| {
+        let mut unfixed = bug.targets.iter().filter(|target| target.fixed.is_none());
+        let is_in_build =
+            unfixed.any(|target| builds.iter().any(|build| target.has_shown_on(build)));
+        let is_in_shard = bug.plans.iter().any(|name| shard.has_name(name.as_bytes()))
+            && shard.has_name(bug.key.as_bytes());
+        bug.is_open() && is_in_build && is_in_shard && !bug.follow_up.has_passed
+    };
+    let row = |bug: &Bug| {
+        let title = &bug.shown.found.title;
         let sentence = format!(
-            "the plan of an open bug {why}; to give up on it, delete {}",
-            shown(&saved.path)
+            "this build has shown the open bug {title}, and no plan of it has had a verdict since"
         );
-        all.push(Record::missing(
-            format!("open bug {}", saved.name),
-            StepReason::NotTested,
-            sentence,
-        ));
-    }
-    all
+        Record::missing(format!("open bug {}", bug.key), StepReason::NotTested, sentence)
+    };
+    results.store.bugs.0.values().filter(is_untested).map(row).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{
-        ExitCodes,
-        ledger::{Gap, Role, Skipped},
-        nightly::{
-            records::{
-                bugs::Observation, header::NightHeader, journal::NightJournal,
-                nights::stored::Stored, summarize, summary::tests::row,
-            },
-            scheduling::agenda_tests::past,
-            settings::NightSettings,
+        ledger::{Gap, Role},
+        nightly::records::{
+            bugs::tests::{Folder, failed},
+            summary::tests::row,
         },
     };
 
-    /// Returns the exit code of a night whose tests pass. The saved plan `name` was skipped, or else
-    /// has the row `tonight`. `before` is its outcome in the last night.
-    fn exit_code(
-        name: &str,
-        before: Option<RunOutcome>,
-        skip: Option<Skip>,
-        tonight: Option<Record>,
-    ) -> u8 {
-        let nights = tempfile::tempdir().expect("a directory");
-        let saved = nights.path().join("failing-plans");
-        std::fs::create_dir(&saved).expect("created");
-        std::fs::write(saved.join(format!("{name}.plan.json")), "").expect("written");
-        let header = NightHeader::now(7, NightSettings::default());
-        let journal = NightJournal::create(&nights.path().join("j"), header).expect("begun");
-        let stored = Stored::default();
-        let mut results =
-            Results::new(nights.path().join("1"), journal, stored, ExitCodes::EXAMPLE);
-        let label = format!("again.{name}");
-        let earlier = before.map(|outcome| row(&label, StepReason::EarlierFailure, outcome, None));
-        let earlier = earlier.map(|row| Record { saved: Some(name.into()), ..row });
-        let header = NightHeader::now(6, NightSettings::default());
-        results.store.bugs.count(Observation::of_runs(&header, earlier.as_slice(), "0"));
-        results.past = past(&[Vec::from_iter(earlier)]);
+    fn again(outcome: RunOutcome) -> Record {
         let step = Role::EarlierFailure { issue: None }.into();
-        results.skipped.extend(skip.map(|reason| Skipped { label, step, reason }));
-        let passed = [StepReason::SelfTest, StepReason::Matrix]
-            .map(|kind| row("a", kind, RunOutcome::Valid, Some(0)));
-        for row in passed.into_iter().chain(tonight) {
-            results.journal.ended(row).expect("noted");
-        }
-        for row in untested(&results) {
-            results.journal.ended(row).expect("noted");
-        }
-        results.journal.is_over().expect("noted");
-        summarize::summary(&results).exit_code
+        Record { step, ..row("again.long", StepReason::EarlierFailure, outcome, Some(0)) }
+    }
+
+    /// Returns a folder in which the commit `a` has shown a bug.
+    fn with_open_bug() -> Folder {
+        let mut folder = Folder::new();
+        let plans = folder.path().join("failing-plans");
+        std::fs::create_dir(&plans).expect("created");
+        std::fs::write(plans.join("long.plan.json"), "").expect("written");
+        folder.night(vec![Record { saved: Some("long".into()), ..failed("old-value") }]);
+        folder
     }
 
     #[test]
-    fn a_night_does_not_pass_without_the_plan_of_an_open_bug() {
-        use RunOutcome::{Invalid, Valid};
-        let unusable = || Skip::Unusable("its target is gone".into());
-        for (name, before, skip, code) in [
-            ("a", None, unusable(), 2),
-            ("a", Some(Valid), unusable(), 2),
-            ("a", Some(Invalid), Skip::NoTime, 2),
-            ("a", Some(Valid), Skip::NoShare, 0),
-            ("crash.a", None, unusable(), 0),
-            ("crash.a", Some(Invalid), unusable(), 2),
-        ] {
-            assert_eq!(exit_code(name, before, Some(skip.clone()), None), code, "{name} {skip:?}");
-        }
-    }
-
-    #[test]
-    fn that_plan_needs_a_verdict() {
-        let again = |outcome| row("again.a", StepReason::EarlierFailure, outcome, Some(0));
+    fn a_build_that_has_shown_an_open_bug_passes_only_after_a_pass_of_its_plan() {
+        let mut folder = with_open_bug();
         let short = Record { gap: Some(Gap::TooShort), ..again(RunOutcome::Unknown) };
-        assert_eq!(exit_code("a", None, None, Some(again(RunOutcome::Valid))), 0);
-        assert_eq!(exit_code("a", None, None, Some(short)), 2);
+        assert_eq!(untested(&folder.night(Vec::new())).len(), 1);
+        assert_eq!(untested(&folder.night(vec![short])).len(), 1);
+        assert_eq!(untested(&folder.night(vec![again(RunOutcome::Valid)])), []);
+        assert_eq!(untested(&folder.night(Vec::new())), []);
+    }
+
+    #[test]
+    fn a_later_build_passes_without_a_proof() {
+        let mut folder = with_open_bug();
+        let short = Record { gap: Some(Gap::TooShort), ..again(RunOutcome::Unknown) };
+        assert_eq!(untested(&folder.on("8.5.7", "b").night(Vec::new())), []);
+        assert_eq!(untested(&folder.night(vec![short])), []);
     }
 }

@@ -1,18 +1,13 @@
-//! Runs a reproducer on the baseline, a build that is thought good, to tell whether its bug is a regression.
+//! What is special about the *baseline*, a build that is thought good: which of its programs take
+//! the place of tonight's, and when passes there do not make a bug a regression.
 
 use crate::{
-    attempts::{Sought, held::Reuse},
     ledger::{Build, Program},
     nightly::records::bugs::OnBaseline,
-    shrink::{Runner, Stop},
-    statistics::{Comparison, FAILURES, Runs},
+    statistics::Comparison,
 };
-use checker::Validity;
-use plan::{Plan, config::Config};
-use std::time::Duration;
+use plan::config::Config;
 
-/// The most runs of one reproducer in one night.
-const RUNS_MAX: u32 = 40;
 /// The beginnings of the panics that Rust has in every profile.
 const IN_EVERY_PROFILE: [&str; 4] = [
     "called `Option::unwrap()`",
@@ -34,48 +29,6 @@ pub fn in_place_of(baseline: &Config, tonight: Option<&Config>) -> Option<Config
     Some(build)
 }
 
-/// Runs a reproducer on the runner's build until the answer is clear. `own` are its runs on builds
-/// that have the bug, and `so_far` has those of earlier nights here. Only an interrupt is an error.
-pub fn compare(
-    runner: &mut Runner,
-    plan: &Plan,
-    sought: &Sought,
-    own: Runs,
-    so_far: OnBaseline,
-) -> Result<OnBaseline, Stop> {
-    let (mut runs, mut reason) = (so_far.runs, None);
-    // Without a rate, only a failure there can decide.
-    let runs_max = if own.failed < FAILURES { own.all().max(FAILURES) } else { RUNS_MAX };
-    let runs_max = runs_max.saturating_add(runs.all());
-    let answer = loop {
-        if let Some(answer) = own.compare(runs, runs_max) {
-            break answer;
-        }
-        match runner.run(plan, Reuse::Never, Duration::ZERO).map(|it| it.attempt) {
-            Ok(attempt) => {
-                let answer = sought.answer(&attempt);
-                runs.add(answer);
-                if answer == Validity::Unknown {
-                    reason = Some(format!("a run there: {}", attempt.describe()));
-                }
-                attempt.discard();
-            }
-            Err(Stop::Interrupted) => return Err(Stop::Interrupted),
-            Err(Stop::TimeIsOver) => {
-                reason = Some("no time was left".into());
-                break Comparison::Undecided;
-            }
-            Err(Stop::Failure(error)) => {
-                reason = reason.or_else(|| Some(error.to_string()));
-                break Comparison::Undecided;
-            }
-        }
-    };
-    let reason = reason.unwrap_or_else(|| "the reproducer fails too rarely to tell".into());
-    let reason = (answer == Comparison::Undecided).then_some(reason);
-    Ok(OnBaseline { answer, runs, reason, ..so_far })
-}
-
 /// Takes back "regression" for a panic that may be a debug assertion, if the baseline may have been
 /// compiled without those. Such an assertion can have any message.
 pub fn allowing_for_assertions(
@@ -92,7 +45,7 @@ pub fn allowing_for_assertions(
     }
     let reason = "the panic may be a debug assertion, which the baseline may lack; build both with \
                   the same target of TiKV's Makefile";
-    OnBaseline { answer: Comparison::Undecided, reason: Some(reason.into()), ..result }
+    result.without_answer(reason)
 }
 
 /// Whether a TiKV has debug assertions. It reports its profile only if `make` has built it.
@@ -136,13 +89,7 @@ mod tests {
             ("debug", "release", None, Regression, Regression),
             ("debug", "release", assertion, AlsoInBaseline, AlsoInBaseline),
         ] {
-            let result = OnBaseline {
-                answer,
-                runs: Runs::default(),
-                reason: None,
-                builds: tikv(baseline),
-                defects: String::new(),
-            };
+            let result = OnBaseline { answer, builds: tikv(baseline), ..OnBaseline::default() };
             let result = allowing_for_assertions(result, &tikv(tonight), panic);
             assert_eq!(result.answer, expected, "{tonight} and {baseline}: {panic:?}");
         }

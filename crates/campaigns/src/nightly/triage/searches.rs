@@ -58,12 +58,6 @@ pub fn folder(search: &Search, night: &Path) -> Option<PathBuf> {
     folders::inside(failing.path(), relative).filter(|path| path.join("plan.json").is_file())
 }
 
-/// Returns true if a search has made a step: its journal has a line after the header.
-pub fn has_begun(search: &Search, night: &Path) -> bool {
-    let journal = folder(search, night).and_then(|folder| fs::read(folder.join(JOURNAL)).ok());
-    journal.is_some_and(|bytes| bytes.trim_ascii_end().contains(&b'\n'))
-}
-
 /// Copies the folder of a search among the files that a shard hands to the merge.
 pub fn hand_over(search: &Search, night: &Path) -> Result<(), CampaignError> {
     let Some(from) = folder(search, night) else { return Ok(()) };
@@ -80,13 +74,13 @@ pub fn adopt(search: &Search, shard: &Path, night: &Path) -> Result<(), Campaign
     if journal_bytes(&from) >= journal_bytes(&to) { folders::copy_tree(&from, &to) } else { Ok(()) }
 }
 
-/// Removes the folders of the searches that no record has, and of the bugs that were given up.
+/// Removes the folders of the searches that no record has, and of the bugs without saved plans.
 pub fn remove_unused(bugs: &Bugs, nights: &Path) {
     let parent = folders::inside(FailingPlans::of(nights).path(), SEARCHES);
     for entry in parent.into_iter().flat_map(fs::read_dir).flatten().flatten() {
         let is_in_entry = |search: &Search| entry.file_name() == *search.folder;
         let owners = || bugs.0.values().filter(|bug| bug.search.as_ref().is_some_and(is_in_entry));
-        // A bug without saved plans was given up.
+        // A bug without saved plans is no longer looked for.
         let is_used = owners().any(|bug| !bug.plans.is_empty());
         // A folder of an earlier release may hold the only copy of a reproducer, so it stays until
         // a bug's record refers to it.

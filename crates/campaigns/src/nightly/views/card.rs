@@ -123,32 +123,8 @@ impl<'a> Card<'a> {
     }
 
     fn add_reproducer(&mut self, summary: &Summary) {
-        let BugView { key, triage, rate, fixed, unproven, .. } = self.bug;
-        let is_reproduced = triage.as_ref().is_some_and(|triage| triage.night == summary.name);
-        if let Some(triage) = triage.as_ref().filter(|_| is_reproduced) {
-            self.lines.extend(triage_lines::of(&triage.result));
-        } else if let Some(triage) = triage {
-            let plan = triage.result.reproducer.as_ref().map(|report| report.plan.clone());
-            self.add("plan", plan.unwrap_or_default());
-            let runs = rate.unwrap_or_default();
-            let all = counted(runs.all(), "run");
-            self.add("rate", format!("failed in {} of {all} in earlier nights", runs.failed));
-            let baseline = triage.result.baseline.as_ref();
-            let answer = baseline.map(|it| format!("(from an earlier night) {}", it.sentence()));
-            self.add("baseline", answer.unwrap_or_default());
-        }
-        if let Some(proof) = fixed {
-            let runs = counted(proof.runs.valid, "run");
-            let text = format!("its reproducer passed {runs}, the last on {}", proof.on.words());
-            return self.add("proof", text);
-        }
-        for sentence in unproven {
-            self.add("no proof", sentence.clone());
-        }
-        if !is_reproduced && (unproven.is_empty() || triage.is_none()) {
-            let tonight = summary.triage.iter().rfind(|result| result.key == *key);
-            self.lines.extend(tonight.into_iter().flat_map(triage_lines::of));
-        }
+        let tonight = summary.triage.iter().rfind(|total| total.key == self.bug.key);
+        self.lines.extend(triage_lines::of_bug(self.bug, tonight, &summary.name));
     }
 }
 
@@ -156,7 +132,7 @@ fn shortened(sentence: &str) -> String {
     text::words::shortened(sentence, SENTENCE_MAX)
 }
 
-/// Returns the cards of the bugs that are open, or that this night has proved fixed.
+/// Returns the cards of the bugs that are open, or that this night has proved fixed or closed.
 pub fn cards<'a>(summary: &'a Summary, night: &'a Path) -> impl Iterator<Item = Card<'a>> {
     let has_card =
         |bug: &&BugView| !bug.found.known && (bug.is_open() || bug.is_news_of(&summary.name));

@@ -171,6 +171,7 @@ pub fn known_state(bug: &BugView) -> &'static str {
         State::New => "first seen",
         State::Fixed if bug.found.is_declared() => "fixed, so remove it from the known issues",
         State::Fixed => "fixed, so it fails the job if it comes back",
+        State::Closed => "closed, because it has long not shown",
         _ => "seen before",
     }
 }

@@ -7,4 +7,4 @@ pub mod markdown;
 pub mod outputs;
 pub mod page;
 pub mod table;
-mod triage_lines;
+pub mod triage_lines;

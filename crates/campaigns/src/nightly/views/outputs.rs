@@ -44,7 +44,7 @@ pub fn publish(results: &Results, annotate: bool) -> Result<Summary, CampaignErr
     Ok(summary)
 }
 
-/// Writes a Markdown file for each bug that showed or is fixed, from which a CI workflow updates
+/// Writes a Markdown file for each bug that showed, or is fixed or closed, from which a CI workflow updates
 /// the issue tracker. Bugs in the tester's own registry of known bugs are left out.
 fn write_issues(summary: &Summary, night: &Path) -> Result<(), CampaignError> {
     // Files that were written before an interruption may be out of date.

@@ -3,12 +3,12 @@
 use super::{
     card::{Card, cards},
     markdown, page,
-    triage_lines::{self, Line},
+    triage_lines::Line,
 };
 use crate::{
     ledger::{Record, Role, RunOutcome, Skip, StepReason},
     nightly::records::{
-        bugs::{BugView, State, Triaged},
+        bugs::{BugView, State},
         folders,
         summary::Summary,
         trust,
@@ -49,7 +49,9 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     let is_first = summary.trend.len() < 2;
     let name = |it: &BugView| match it.state {
         State::New if is_first => it.found.title.clone(),
-        State::New | State::Fixed => format!("{} ({})", it.found.title, markdown::known_state(it)),
+        State::New | State::Closed | State::Fixed => {
+            format!("{} ({})", it.found.title, markdown::known_state(it))
+        }
         _ => it.found.title.clone(),
     };
     page.text("known", &summary.known().map(name).collect::<Vec<_>>().join(", "));
@@ -74,13 +76,6 @@ pub fn ended(row: &Record, label: &str) -> String {
     };
     let colon = if detail.is_empty() { "" } else { ": " };
     format!("{:8}{:>4.0} s  {label}{colon}{detail}", row.outcome, row.seconds)
-}
-
-/// Returns the line about a triage that has ended.
-pub fn triaged(result: &Triaged) -> String {
-    let lines = triage_lines::of(result);
-    let main = lines.iter().find(|it| it.label != "plan").map_or("", |it| &it.text);
-    format!("{:8}{:>4.0} s  {}: {main}", "triage", result.seconds, result.title)
 }
 
 struct Page {

@@ -1,7 +1,11 @@
 //! [`Bugs`]: all records of a folder, and the record that each observation changes. Pure.
 
-use super::{Bug, Observation, OnTarget, Triaged, key::stem, observation::Event, owner};
-use crate::{known::KnownIssue, ledger::Found, nightly::settings::Origin};
+use super::{Bug, Moment, Observation, OnTarget, Triaged, key::stem, observation::Event, owner};
+use crate::{
+    known::KnownIssue,
+    ledger::Found,
+    nightly::{records::failing_plans::label_of, settings::Origin},
+};
 use findings::BugId;
 use std::collections::BTreeMap;
 
@@ -29,15 +33,16 @@ impl Bugs {
         self.0.values().filter(move |bug| bug.plans.contains(name))
     }
 
-    /// Returns true if a saved plan has shown bugs, and all of them are fixed.
-    pub fn are_fixed(&self, name: &str) -> bool {
-        self.of_plan(name).map(|bug| bug.fixed().is_some()).min().unwrap_or(false)
+    /// Returns true if a saved plan has shown bugs, and all of them are fixed or closed.
+    pub fn are_resolved(&self, name: &str) -> bool {
+        self.of_plan(name).map(Bug::is_resolved).min().unwrap_or(false)
     }
 
-    /// Returns true if a saved plan has shown bugs, and none of them would fail the job.
-    pub fn are_fixed_or_declared(&self, name: &str) -> bool {
-        let is_settled = |bug: &Bug| bug.fixed().is_some() || bug.shown.found.is_declared();
-        self.of_plan(name).map(is_settled).min().unwrap_or(false)
+    /// Counts a nightly run that has tested something, and closes the bugs that have long been quiet.
+    pub fn end_night(&mut self, night: &Moment) {
+        for bug in self.0.values_mut() {
+            bug.end_night(night);
+        }
     }
 
     /// Returns true if a saved plan repeats the bug of a declared failure.
@@ -71,6 +76,7 @@ impl Bugs {
             }
             let mut names = vec![&mut bug.first.night, &mut bug.shown.last.night];
             names.extend(&mut bug.returned);
+            names.extend(bug.follow_up.closed.as_mut().map(|closed| &mut closed.night));
             names.extend(bug.shown.evidence.as_mut().map(|evidence| &mut evidence.night));
             let triage = bug.reproducer.as_mut().and_then(|reproducer| reproducer.triage.as_mut());
             names.extend(triage.map(|triage| &mut triage.night));
@@ -94,6 +100,7 @@ impl Bugs {
                     ))
                 }
                 Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
+                Event::SavedPlanPassed { label } => return self.observe_pass(label, observation),
                 // A shard has given its own keys to the bugs that were new.
                 Event::Triaged(result) => {
                     let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
@@ -108,6 +115,15 @@ impl Bugs {
         self.0.insert(key.clone(), bug.next(observation));
         if let Event::Triaged(result) = &observation.event {
             self.learn_from_triage(&key, result, observation);
+        }
+    }
+
+    /// A saved plan can repeat several bugs, and its pass counts for each.
+    fn observe_pass(&mut self, label: &str, observation: &Observation) {
+        for bug in self.0.values_mut() {
+            if bug.plans.iter().any(|name| label_of(name) == label) {
+                *bug = std::mem::take(bug).next(observation);
+            }
         }
     }
 

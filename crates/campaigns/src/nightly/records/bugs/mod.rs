@@ -12,12 +12,14 @@ mod build;
 mod collection;
 #[cfg(test)]
 mod folder_model_tests;
+mod follow_up;
 mod key;
 mod known_builds;
 #[cfg(test)]
 mod model_tests;
 mod moment;
 mod observation;
+mod on_baseline;
 mod on_target;
 mod owner;
 mod plans;
@@ -30,12 +32,14 @@ mod view;
 
 pub use build::TestedBuild;
 pub use collection::Bugs;
+pub use follow_up::{Candidate, CandidateForm, FollowUp, QUIET_DAYS};
 pub use key::stem;
 pub use known_builds::{KnownBuilds, distinct_builds};
 pub use moment::Moment;
 pub use observation::Observation;
+pub use on_baseline::OnBaseline;
 pub use on_target::OnTarget;
 pub use plans::{Search, StoredPlan};
 pub use record::{Bug, Reproduced, Reproducer, Shown};
-pub use triaged::{OnBaseline, ReproducerReport, Triaged};
+pub use triaged::{QuestionKind, ReproducerReport, Triaged};
 pub use view::{BugView, Links, State, Tonight};

@@ -1,5 +1,5 @@
-//! Thousands of nights on a made-up TiKV whose bugs are known. The runs and the triage are made up,
-//! and the records, their rules and their files are real.
+//! Thousands of nights on a made-up TiKV whose bugs are known. The runs are made up. Triage's
+//! questions, the records, their rules and their files are real.
 //!
 //! A build differs from the last in its TiKV, its settings or its client's library. Some nights test
 //! an earlier build again, and the user declares bugs and takes that back. `folder_model_tests` adds
@@ -10,14 +10,17 @@ use super::{
     *,
 };
 use crate::{
+    attempts::sought,
     known::KnownIssue,
     ledger::{Build, Program, Record, Step},
     nightly::{
         load,
         records::header::NightHeader,
-        settings::{NightSettings, Origin},
+        settings::NightSettings,
+        triage::{Case, Open, Work},
     },
-    statistics::{Comparison, FAILURES, Runs},
+    shrink::SoughtWithClue,
+    statistics::{CONFIRMING_FAILURES, Comparison, FAILURES, Runs},
 };
 use checker::Validity;
 use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
@@ -67,6 +70,8 @@ pub struct World {
     regressions: [u32; 2],
     /// The fixes of declared bugs among them.
     declared_fixes: u32,
+    /// For each answer and each rate in percent, the passes that it took.
+    passes: BTreeMap<(&'static str, u32), Vec<u32>>,
 }
 
 /// What a night has recorded, and what that says about bugs.
@@ -108,6 +113,7 @@ impl World {
             fixes,
             regressions,
             declared_fixes: 0,
+            passes: BTreeMap::new(),
         }
     }
 
@@ -192,65 +198,80 @@ impl World {
         rows
     }
 
-    /// Follows the course of a triage. `tonight` is the bug of a test that counts as the record's.
-    fn triage(
-        &mut self,
-        bug: &Bug,
-        origin: &Origin,
-        tonight: Option<usize>,
-        mut runs_left: u32,
-    ) -> Triaged {
-        let tested = TestedBuild::of(&self.builds(), "");
-        let wanted = bug.passes_wanted(origin, &tested);
-        let mut result = Triaged {
-            key: bug.key.clone(),
-            identity: bug.shown.found.undeclared_identity().clone(),
-            rechecked_plan: bug.plan().map(|plan| plan.id.clone()),
-            tested,
-            ..Triaged::default()
-        };
-        let mut measure = |world: &mut Self, truth, passes_max: u32| {
-            let mut runs = Runs::default();
-            let goes_on = |runs: Runs| match runs.failed {
-                0 => runs.valid < passes_max,
-                failed => failed < FAILURES && runs.all() < 10,
-            };
-            while runs_left > 0 && goes_on(runs) {
-                runs.add(world.run(truth, origin.number));
-                runs_left -= 1;
+    /// Makes a step of triage. `tonight` is the bug of a test that counts as the record's.
+    fn step(&mut self, case: &Case, open: Open, tonight: Option<usize>) -> Triaged {
+        let mut result = case.first_result(Some(open.kind));
+        let mut runs = Runs::default();
+        match open.work {
+            Work::RunCandidate => return self.run_candidate(case, tonight, result),
+            Work::RunReproducer => {
+                runs.add(self.run(truth_of(&case.bug).expect("a plan"), case.origin.number));
+                result.rechecked = runs;
+                result.recurred = runs.failed > 0;
             }
-            runs
-        };
-        if let Some(truth) = truth_of(bug) {
-            result.rechecked = measure(self, truth, wanted);
-            result.recurred = result.rechecked.failed > 0;
-            if result.recurred || !bug.needs_new_plan(origin, &result) {
-                return result;
+            Work::RunOnBaseline => {
+                let truth = truth_of(&case.bug).expect("a plan");
+                let rate = self.bugs[truth].rate_in_baseline;
+                let has_failed = self.random.random_bool(rate);
+                runs.add(if has_failed { Validity::Invalid } else { Validity::Valid });
+                let so_far = case.on_baseline(&OnBaseline::default());
+                let compared = so_far.with_runs(runs, case.bug.rate());
+                if compared.answer == Comparison::Regression {
+                    self.regressions[usize::from(rate > 0.0)] += 1;
+                    self.note_passes("regression", truth, compared.runs.valid);
+                }
+                result.baseline = Some(compared);
             }
+            Work::Search => unreachable!("every search is over"),
         }
-        let Some(truth) = tonight else { return result };
-        let runs = measure(self, truth, 10);
-        if runs.failed == 0 {
-            return result;
-        }
-        self.ask_baseline(truth, runs);
-        let mut result = with_plan(result, &truth.to_string(), runs);
-        result.plan.as_mut().expect("a plan").plan = json!({"config": {"seed": truth}});
         result
     }
 
-    fn ask_baseline(&mut self, bug: usize, own: Runs) {
-        let (rate, mut runs) = (self.bugs[bug].rate_in_baseline, Runs::default());
-        while own.compare(runs, 40).is_none() {
-            runs.add(if self.random.random_bool(rate) {
-                Validity::Invalid
-            } else {
-                Validity::Valid
-            });
+    /// The folder of a made-up search begins with the number of the bug that its plan shows.
+    fn run_candidate(
+        &mut self,
+        case: &Case,
+        tonight: Option<usize>,
+        mut result: Triaged,
+    ) -> Triaged {
+        let known = &case.bug.follow_up.candidates;
+        let new = tonight.map(|truth| Candidate {
+            search: Search {
+                folder: format!("{truth}.{}.{}", case.night, case.origin.number),
+                wanted: SoughtWithClue { sought: sought::tests::any(), clue: None },
+                is_over: true,
+            },
+            source: String::new(),
+            form: CandidateForm::Cut,
+            runs: Runs::ONE_FAILURE,
+            seconds: 30.0,
+        });
+        let new = new.filter(|new| known.iter().all(|own| !own.is_same_plan(new)));
+        let best = known.iter().chain(&new).min_by_key(|own| own.seconds_per_failure() as u64);
+        let Some(best) = best.cloned() else {
+            return Triaged { error: Some("its plan is gone".into()), ..result };
+        };
+        let truth: usize = best.search.folder[..1].parse().expect("a number");
+        let mut runs = Runs::default();
+        runs.add(self.run(truth, case.origin.number));
+        result.tries = 1;
+        result.undecided = (runs.unknown > 0).then(String::new);
+        result.search = Some(best.search.clone());
+        result.candidates = new.into_iter().chain([Candidate { runs, ..best.clone() }]).collect();
+        let rate = best.runs.merge(runs);
+        if runs.failed == 0 || rate.failed < CONFIRMING_FAILURES {
+            return result;
         }
-        if own.compare(runs, 40) == Some(Comparison::Regression) {
-            self.regressions[usize::from(rate > 0.0)] += 1;
-        }
+        let mut result = with_plan(result, &best.search.folder, rate);
+        let plan = result.plan.as_mut().expect("a plan");
+        plan.plan = json!({"config": {"seed": truth}});
+        plan.search = best.search.folder;
+        result
+    }
+
+    fn note_passes(&mut self, answer: &'static str, bug: usize, passes: u32) {
+        let percent = (self.bugs[bug].rate * 100.0) as u32;
+        self.passes.entry((answer, percent)).or_default().push(passes);
     }
 
     /// Runs a night on a shard's copy of the records, and returns what its journal has.
@@ -271,32 +292,40 @@ impl World {
         let mut journal = Journal { rows, triaged: Vec::new(), observations };
         let mut due = Vec::new();
         for bug in bugs.0.values().filter(|bug| bug.is_followed() && !is_killed) {
-            for target in bug.targets.iter().filter(|target| target.fixed.is_none()) {
-                let is_own = |row: &Record| {
-                    bug.shown.last.night == name && bug.shown.last_labels.contains(&row.label)
+            let is_own = |row: &Record| {
+                bug.shown.last.night == name && bug.shown.last_labels.contains(&row.label)
+            };
+            let unfixed = bug.targets.iter().filter(|target| target.fixed.is_none());
+            for (place, target) in unfixed.enumerate() {
+                let number = target.origin.number;
+                let test = tests.iter().find(|(row, _, on)| is_own(row) && *on == number);
+                let case = Case {
+                    bug: bug.clone(),
+                    origin: target.origin.clone(),
+                    target: header.settings.target_name(number),
+                    build: TestedBuild::of(&self.builds(), ""),
+                    night: name.into(),
+                    rows: test.iter().map(|(row, ..)| row.clone()).collect(),
+                    steps: Vec::new(),
+                    has_search_files: true,
+                    is_main: place == 0,
                 };
-                let test = tests
-                    .iter()
-                    .find(|(row, _, number)| is_own(row) && *number == target.origin.number);
-                let is_later = target.showed_before(&TestedBuild::of(&self.builds(), ""));
-                if test.is_some() || is_later && bug.plan().is_some() {
-                    due.push((
-                        bug.key.clone(),
-                        target.origin.clone(),
-                        test.map(|(_, truth, _)| *truth),
-                    ));
-                }
+                due.push((case, test.map(|(_, truth, _)| *truth)));
             }
         }
-        for (number, (key, origin, tonight)) in (1..).zip(&due) {
-            let runs = (RUNS_PER_NIGHT / due.len() as u32).max(8);
-            let result = self.triage(&bugs.0[key], origin, *tonight, runs);
-            let target = header.settings.target_name(origin.number);
-            let result = Triaged { label: format!("triage.{number}"), number, target, ..result };
-            let observation = Observation::of_triage(header, &result, name).after(&known);
-            bugs.count([observation.clone()]);
-            journal.observations.push(observation);
-            journal.triaged.push(result);
+        let steps_max = (RUNS_PER_NIGHT / due.len().max(1) as u32).max(8);
+        for (mut case, tonight) in due {
+            for _ in 0..steps_max {
+                case.bug = bugs.0[&case.bug.key].clone();
+                let Some(&open) = case.open(Some(&OnBaseline::default())).first() else { break };
+                let number = journal.triaged.len() as u64 + 1;
+                let result = Triaged { number, ..self.step(&case, open, tonight) };
+                let observation = Observation::of_triage(header, &result, name).after(&known);
+                bugs.count([observation.clone()]);
+                journal.observations.push(observation);
+                case.steps.push(result.clone());
+                journal.triaged.push(result);
+            }
         }
         journal
     }
@@ -364,6 +393,7 @@ impl World {
             self.declared_fixes += u32::from(bug.shown.found.is_declared());
             let is_wrong = bug.targets.iter().any(|target| self.has(truth, target.origin.number));
             self.fixes[usize::from(is_wrong)] += 1;
+            self.note_passes("fixed", truth, bug.fixed().map_or(0, |proof| proof.runs.valid));
         }
     }
 }
@@ -393,6 +423,7 @@ pub fn folder() -> tempfile::TempDir {
 fn records_last_and_few_answers_are_wrong() {
     let (mut fixes, mut regressions) = ([0; 2], [0; 2]);
     let mut declared_fixes = 0;
+    let mut passes: BTreeMap<_, Vec<u32>> = BTreeMap::new();
     for seed in 0..160 {
         let (mut world, folder) = (World::new(seed), folder());
         for night in 0..NIGHTS {
@@ -400,12 +431,23 @@ fn records_last_and_few_answers_are_wrong() {
             world.checked_night(folder.path(), &header(night, 1 + seed as usize % 2), true);
         }
         declared_fixes += world.declared_fixes;
+        for (answer, own) in &world.passes {
+            passes.entry(*answer).or_default().extend(own);
+        }
         for answer in 0..2 {
             fixes[answer] += world.fixes[answer];
             regressions[answer] += world.regressions[answer];
         }
     }
     println!("right and wrong fixes: {fixes:?}, regressions: {regressions:?}");
+    for ((answer, percent), mut all) in passes {
+        all.sort_unstable();
+        println!(
+            "{answer}, rate {percent} %: median {} passes in {}",
+            all[all.len() / 2],
+            all.len()
+        );
+    }
     assert!(declared_fixes > 10, "{declared_fixes}");
     assert!(fixes[0] > 100 && 50 * fixes[1] < fixes[0] + fixes[1], "{fixes:?}");
     assert!(

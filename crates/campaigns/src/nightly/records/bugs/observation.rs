@@ -40,6 +40,10 @@ pub enum Event {
     RegisteredPlanPassed {
         identity: BugId,
     },
+    /// The run of a saved plan, which has this label, showed nothing.
+    SavedPlanPassed {
+        label: String,
+    },
     Triaged(Box<Triaged>),
 }
 
@@ -122,6 +126,9 @@ fn events(row: &Record) -> Vec<Event> {
         return vec![Event::RegisteredPlanPassed { identity: name.as_str().into() }];
     }
     let is_repeated = matches!(row.step.role, Role::EarlierFailure { .. });
+    if is_repeated && row.outcome == RunOutcome::Valid && row.findings.is_empty() {
+        return vec![Event::SavedPlanPassed { label: row.label.clone() }];
+    }
     let sighting = |found: &Found| {
         let others = row.findings.iter().filter(|other| !other.known && *other != found);
         Event::Shown(Box::new(Sighting {

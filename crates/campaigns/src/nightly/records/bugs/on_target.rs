@@ -44,6 +44,10 @@ pub struct Fixed {
 }
 
 impl OnTarget {
+    pub(crate) fn has_shown_on(&self, build: &TestedBuild) -> bool {
+        self.shown_on.iter().any(|failed| build.is_same(failed))
+    }
+
     /// Returns true if a build came after all that showed the bug, so that it can prove a fix.
     pub(crate) fn showed_before(&self, build: &TestedBuild) -> bool {
         self.came_after(build, &self.shown_on)

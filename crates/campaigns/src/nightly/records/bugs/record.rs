@@ -5,14 +5,20 @@
 //! - The key never changes, and a reproducer is replaced only by a plan that has failed since.
 //! - Any sign of the bug on a target ends the proof of a fix there.
 //! - Only passes on builds that came after all which showed the bug count towards a fix.
+//! - Each run of the reproducer counts once: for its rate, or else towards a fix.
 //! - A run without a verdict changes nothing.
 
 use super::{
-    Moment, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild, Triaged,
+    FollowUp, Moment, OnBaseline, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild,
+    Triaged,
     observation::{Event, Observation, Sighting},
     on_target::Fixed,
 };
-use crate::{ledger::Found, nightly::settings::Origin, statistics::Runs};
+use crate::{
+    ledger::Found,
+    nightly::{records::failing_plans::label_of, settings::Origin},
+    statistics::{Comparison, Runs},
+};
 use explain::{
     Trigger,
     bug::{Diagnosis, Failures, Shrunk},
@@ -24,8 +30,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The plans of the track record hardly ever miss their bugs, so few passes prove a fix.
 const REGISTERED_PLAN_PASSES: u32 = 5;
-/// The chances that a reproducer gets to fail again, where its passes prove nothing.
-const USUAL_RECHECKS: u32 = 10;
 /// Only the journals of the last nights can come again: after a kill, or in a repeated merge.
 const COUNTED_NIGHTS_MAX: usize = 16;
 /// The most builds and runs that a record remembers.
@@ -39,7 +43,7 @@ pub struct Bug {
     pub key: String,
     pub first: Moment,
     pub shown: Shown,
-    /// The last night in which it showed after it was fixed.
+    /// The last night in which it showed after it was fixed or closed.
     pub returned: Option<String>,
     /// The other names of its failure, and the other bugs of its runs: titles by identity.
     pub symptoms: BTreeMap<BugId, String>,
@@ -52,6 +56,7 @@ pub struct Bug {
     pub settings: Vec<Vec<ServerSetting>>,
     pub search: Option<Search>,
     pub reproducer: Option<Reproducer>,
+    pub follow_up: FollowUp,
     /// The targets that have shown it.
     pub targets: Vec<OnTarget>,
     /// The number of the last observation from each source, for each of its last few nights.
@@ -93,7 +98,7 @@ pub struct Reproducer {
     pub plan: Option<StoredPlan>,
     /// Its recent runs on builds on which it has failed.
     pub runs: Runs,
-    /// The last triage in which it failed.
+    /// The last step of triage in which it failed, with the baseline's latest answer.
     pub triage: Option<Reproduced>,
     /// How the bug had shown until then. Later failures of its kind may be another bug's.
     pub shown: Shown,
@@ -114,8 +119,12 @@ impl Bug {
     pub fn next(mut self, observation: &Observation) -> Self {
         match &observation.event {
             Event::Shown(sighting) => self.add_sighting(sighting, observation),
-            Event::RegisteredPlanPassed { .. } => {
-                self.add_runs(Runs { valid: 1, ..Runs::default() }, observation);
+            Event::RegisteredPlanPassed { .. } => self.add_runs(Runs::ONE_PASS, observation),
+            Event::SavedPlanPassed { label } => {
+                self.note_pass(observation);
+                if *label == label_of(&self.key) && self.has_saved_reproducer() {
+                    self.add_runs(Runs::ONE_PASS, observation);
+                }
             }
             Event::Triaged(result) => self.add_triage(result, observation),
         }
@@ -148,15 +157,40 @@ impl Bug {
         proofs?.into_iter().max_by_key(|proof| &proof.on.began)
     }
 
-    /// Returns true if it is neither fixed nor excused.
+    /// Returns the night that closed it, unless it has been proved fixed.
+    pub(crate) fn closed(&self) -> Option<&Moment> {
+        self.follow_up.closed.as_ref().filter(|_| self.fixed().is_none())
+    }
+
+    /// Returns true if it is fixed or closed.
+    pub(crate) fn is_resolved(&self) -> bool {
+        self.fixed().is_some() || self.closed().is_some()
+    }
+
+    /// Counts a nightly run that has tested something, unless it showed the bug. A bug that this
+    /// closes keeps only its reproducer among the saved plans.
+    pub(super) fn end_night(&mut self, night: &Moment) {
+        let last = &self.shown.last;
+        let is_quiet = last.night != night.night && last.began < night.began;
+        if !self.is_followed() || !is_quiet {
+            return;
+        }
+        self.follow_up.add_quiet_night(night, &self.shown.last);
+        if self.closed().is_some() {
+            self.plans.retain(|name| *name == self.key);
+            self.sources_of(&night.night);
+        }
+    }
+
+    /// Returns true if it is neither resolved nor excused.
     pub(crate) fn is_open(&self) -> bool {
-        !self.shown.found.known && self.fixed().is_none()
+        !self.shown.found.known && !self.is_resolved()
     }
 
     /// Returns true if its plans run and its triage goes on: it is open, or would be if the user had
     /// not declared it.
     pub(crate) fn is_followed(&self) -> bool {
-        self.is_open() || self.shown.found.is_declared() && self.fixed().is_none()
+        self.is_open() || self.shown.found.is_declared() && !self.is_resolved()
     }
 
     /// Returns the user's known issue that excuses it.
@@ -173,12 +207,28 @@ impl Bug {
         self.reproducer.as_ref()?.plan.as_ref()
     }
 
+    /// Returns true if the saved plan of its key is its reproducer. A saved plan runs without the
+    /// earlier rounds that a reproducer may need.
+    fn has_saved_reproducer(&self) -> bool {
+        self.plan().is_some_and(|plan| plan.rounds.is_empty())
+    }
+
+    /// Returns the runs of its reproducer on builds that have the bug.
+    pub(crate) fn rate(&self) -> Runs {
+        self.reproducer.as_ref().map_or_default(|reproducer| reproducer.runs)
+    }
+
+    /// Returns the runs of its reproducer on the last baseline that it has met.
+    pub(crate) fn on_baseline(&self) -> Option<&OnBaseline> {
+        self.reproducer.as_ref()?.triage.as_ref()?.result.baseline.as_ref()
+    }
+
     /// Returns what the search for its reproducer has shown.
     pub(crate) fn shrunk(&self) -> Option<&Shrunk> {
         self.last_reproduced()?.shrunk.as_ref()
     }
 
-    fn last_reproduced(&self) -> Option<&ReproducerReport> {
+    pub(crate) fn last_reproduced(&self) -> Option<&ReproducerReport> {
         self.reproducer.as_ref()?.triage.as_ref()?.result.reproducer.as_ref()
     }
 
@@ -221,33 +271,8 @@ impl Bug {
     }
 
     /// Returns how many more passes show that the reproducer no longer fails on a target.
-    fn passes_until_stale(&self, target: &OnTarget) -> Option<u32> {
+    pub(crate) fn passes_until_stale(&self, target: &OnTarget) -> Option<u32> {
         Some(self.reproducer.as_ref()?.runs.passes_for_fix()?.saturating_sub(target.streak))
-    }
-
-    /// Returns how many passes of the reproducer can help on a build: on a later one they prove a
-    /// fix, and on one that has the bug they show that another plan is needed.
-    pub(crate) fn passes_wanted(&self, origin: &Origin, build: &TestedBuild) -> u32 {
-        let wanted = self.on(origin).and_then(|target| {
-            if target.showed_before(build) {
-                Some(self.passes_needed(target)?.saturating_sub(target.passes))
-            } else if target.reproduced_before(build) {
-                self.passes_until_stale(target)
-            } else {
-                None
-            }
-        });
-        wanted.unwrap_or(USUAL_RECHECKS).max(1)
-    }
-
-    /// Returns true if the reproducer is of no more use after the passes of a triage.
-    pub(crate) fn needs_new_plan(&self, origin: &Origin, result: &Triaged) -> bool {
-        self.on(origin).is_some_and(|target| match self.passes_until_stale(target) {
-            Some(passes) => {
-                result.rechecked.valid >= passes && target.reproduced_before(&result.tested)
-            }
-            None => result.rechecked.valid > 0,
-        })
     }
 
     /// Returns true if tests show the bug on a target, and its reproducer no longer does.
@@ -271,6 +296,7 @@ impl Bug {
         let mut plans = std::mem::take(&mut self.plans);
         self.plans.extend(plans.take(&self.key));
         self.search = None;
+        self.follow_up.candidates.clear();
         if let Some(place) = self.place_of(&observation.origin) {
             let target = &mut self.targets[place];
             target.shown_on.clone_from(&target.reproduced_on);
@@ -292,9 +318,11 @@ impl Bug {
     /// Notes that the bug has shown, and returns its target's part of the record.
     fn showed(&mut self, observation: &Observation) -> &mut OnTarget {
         let Observation { at, origin, build, .. } = observation;
-        if self.fixed().is_some_and(|proof| proof.on.night != at.night) {
+        let resolved = self.fixed().map(|proof| &proof.on).or(self.closed());
+        if resolved.is_some_and(|resolved| resolved.night != at.night) {
             self.returned = Some(at.night.clone());
         }
+        self.follow_up.showed();
         self.note_settings(&observation.settings);
         let shown = &mut self.shown;
         if shown.nights == 0 {
@@ -316,8 +344,8 @@ impl Bug {
         target.note_earlier(build, &observation.known);
         remember(&mut target.shown_on, build.clone());
         target.passes = 0;
-        // The passes that proved a fix say nothing about the build that has the bug again.
-        if target.fixed.take().is_some() {
+        // The passes of an earlier night's proof say nothing about the build that has the bug again.
+        if target.fixed.take().is_some_and(|proof| proof.on.night != at.night) {
             target.streak = 0;
         }
         target
@@ -339,13 +367,11 @@ impl Bug {
             // A known bug stays fixed if an old build is tested again.
             return;
         }
-        let is_reproducer = sighting.repeats.as_ref() == Some(&self.key) && self.plan().is_some();
-        let target = self.showed(observation);
+        let is_reproducer =
+            sighting.repeats.as_ref() == Some(&self.key) && self.has_saved_reproducer();
+        self.showed(observation);
         if is_reproducer {
-            // Its passes as a test do not count, so neither does this failure in its rate.
-            remember(&mut target.reproduced_on, observation.build.clone());
-            let missed = Runs { valid: std::mem::take(&mut target.streak), ..Runs::default() };
-            self.add_to_rate(missed);
+            self.add_runs(Runs::ONE_FAILURE, observation);
         }
         let is_better = sighting.archive.is_some()
             && found.known == self.shown.found.known
@@ -384,11 +410,15 @@ impl Bug {
         self.plans.extend(sighting.plan.clone());
         if sighting.is_registered_plan && self.plan().is_none() {
             self.reproducer.get_or_insert_default();
-            self.add_runs(Runs { failed: 1, ..Runs::default() }, observation);
+            self.add_runs(Runs::ONE_FAILURE, observation);
         }
     }
 
-    /// Counts runs of the reproducer on fresh clusters.
+    fn note_pass(&mut self, observation: &Observation) {
+        self.follow_up.has_passed |= self.shown.last.night != observation.at.night;
+    }
+
+    /// Counts runs of the reproducer. They tell its rate if their build has the bug.
     fn add_runs(&mut self, runs: Runs, observation: &Observation) {
         let Observation { at, origin, build, .. } = observation;
         let place = self.place_of(origin);
@@ -439,6 +469,9 @@ impl Bug {
         if is_current && own_id.is_some() {
             self.add_runs(result.rechecked, observation);
         }
+        if result.has_pass() {
+            self.note_pass(observation);
+        }
         let is_stale = self.is_stale_on(&observation.origin);
         if result.recurred && !is_stale {
             self.showed(observation);
@@ -447,28 +480,40 @@ impl Bug {
             return;
         }
         self.search = result.search.clone().or(self.search.take());
-        let Some(report) = &result.reproducer else { return };
-        if let Some(plan) = &result.plan {
-            let is_successor = self.shown.found.names_cause() && result.has_reliable_plan();
-            if is_stale && !is_successor {
-                return;
-            }
-            self.reproducer =
-                Some(Reproducer { plan: Some(plan.clone()), ..Reproducer::default() });
-            self.issue = self.declared_as().or(self.issue.take());
-            for target in &mut self.targets {
-                target.reproduced_on.clear();
-                target.streak = 0;
-                target.passes = 0;
-            }
-            self.add_runs(report.runs, observation);
+        self.follow_up.add_candidates(&result.candidates);
+        let is_successor = self.shown.found.names_cause() && result.has_reliable_plan();
+        let is_of_another_bug = result.plan.is_some() && is_stale && !is_successor;
+        if is_of_another_bug {
+            return;
         }
-        if let Some(reproducer) = &mut self.reproducer {
+        // An answer is about the bug, but the runs that lead to one are those of a single plan.
+        let mut baseline = self.on_baseline().cloned();
+        if let Some((plan, report)) = result.plan.as_ref().zip(result.reproducer.as_ref()) {
+            baseline.take_if(|baseline| baseline.answer == Comparison::Undecided);
+            self.replace_reproducer(plan, report.runs, observation);
+        }
+        let Some(reproducer) = &mut self.reproducer else { return };
+        if result.reproducer.is_some() {
             let night = observation.at.night.clone();
             reproducer.triage = Some(Reproduced { night, result: result.without_plan() });
             reproducer.shown = self.shown.clone();
             self.plans = BTreeSet::from([self.key.clone()]);
         }
+        if let Some(reproduced) = &mut reproducer.triage {
+            reproduced.result.baseline = result.baseline.clone().or(baseline);
+        }
+    }
+
+    fn replace_reproducer(&mut self, plan: &StoredPlan, runs: Runs, observation: &Observation) {
+        self.reproducer = Some(Reproducer { plan: Some(plan.clone()), ..Reproducer::default() });
+        self.follow_up.candidates.clear();
+        self.issue = self.declared_as().or(self.issue.take());
+        for target in &mut self.targets {
+            target.reproduced_on.clear();
+            target.streak = 0;
+            target.passes = 0;
+        }
+        self.add_runs(runs, observation);
     }
 }
 

@@ -13,7 +13,7 @@ use crate::{
         steps::recorder,
         views::{card::Card, outputs},
     },
-    statistics::Runs,
+    statistics::{Comparison, Runs},
 };
 use findings::Severity;
 use std::{
@@ -88,7 +88,7 @@ impl Folder {
         load::stored(self.path()).expect("readable").store.bugs
     }
 
-    fn on(&mut self, version: &str, commit: &str) -> &mut Self {
+    pub fn on(&mut self, version: &str, commit: &str) -> &mut Self {
         self.build = Build::reported("tikv", version, commit);
         self
     }
@@ -111,6 +111,7 @@ impl Folder {
             row.builds = vec![self.build.clone()];
             recorder::ended(&mut results, row).expect("noted");
         }
+        results.close_quiet_bugs().expect("saved");
         results.journal.is_over().expect("noted");
         outputs::write(&results).expect("written");
         results
@@ -161,13 +162,67 @@ fn passes_add_up_over_nights_and_a_fixed_bug_can_come_back() {
     let mut folder = Folder::with_bug("a");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
     let state = folder.on("8.5.7", "b").states(&[], Some(&passes(9)));
-    assert!(state.starts_with("a not seen: its reproducer has 9 of the 15 passes"), "{state}");
-    assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(6))), "a fixed");
+    assert!(state.starts_with("a not seen: its reproducer has 9 of the 12 passes"), "{state}");
+    assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(3))), "a fixed");
     assert_eq!(folder.states(&[], None), "a fixed");
     assert_eq!(folder.on("8.5.8", "d").states(&["a"], Some(&passes(1))), "a back");
     let bug = &folder.bugs().0[&key("a")];
     assert!(!bug.is_stale_on(&bug.targets[0].origin), "the old proof's passes count no more");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
+}
+
+#[test]
+fn a_bug_that_never_recurs_is_closed_but_not_fixed_and_reopens() {
+    let mut folder = Folder::new();
+    let plan = folder.path().join("failing-plans/long.plan.json");
+    fs::create_dir(folder.path().join("failing-plans")).expect("created");
+    fs::write(&plan, "").expect("written");
+    folder.night(vec![Record { saved: Some("long".into()), ..failed("a") }]);
+    folder.on("8.5.7", "b");
+    for _ in 0..20 {
+        clock::tests::pass_a_day();
+    }
+    for _ in 0..9 {
+        let state = folder.states(&[], None);
+        assert!(state.ends_with("closed once it has not shown for 30 days"), "{state}");
+    }
+    let results = folder.night(Vec::new());
+    let summary = summarize::summary(&results);
+    assert_eq!((summary.answer(), summary.exit_code), ("no new bug, 1 closed".into(), 0));
+    assert!(summary.bugs[0].fixed.is_none() && !plan.exists());
+    let issue = results.folder.join(format!("issues/{}.md", key("a")));
+    assert!(fs::read_to_string(issue).expect("an issue").contains("this bug is **closed**"));
+    assert_eq!(folder.states(&[], None), "a closed");
+    assert_eq!(folder.states(&["a"], None), "a back");
+}
+
+#[test]
+fn a_test_that_runs_the_reproducer_counts_once_for_the_rate_or_the_fix() {
+    let mut folder = Folder::with_bug("a");
+    let again = |row| Record {
+        label: format!("again.{}", key("a")),
+        step: Role::EarlierFailure { issue: None }.into(),
+        ..row
+    };
+    folder.night(vec![again(Record { saved: Some(key("a")), ..failed("a") })]);
+    assert_eq!(folder.bugs().0[&key("a")].rate(), Runs { failed: 4, ..ALWAYS });
+    folder.on("8.5.7", "b").night(vec![again(passed())]);
+    folder.night(vec![again(Record { outcome: RunOutcome::Unknown, ..passed() })]);
+    let state = folder.states(&[], Some(&passes(8)));
+    assert!(state.contains("9 of the 10 passes"), "{state}");
+}
+
+#[test]
+fn the_baselines_answer_outlasts_a_reproducer_but_its_undecided_runs_do_not() {
+    for (valid, expected) in [(6, Some(Comparison::Regression)), (5, None)] {
+        let mut folder = Folder::with_bug("a");
+        let baseline = OnBaseline::default().with_runs(Runs { valid, ..Runs::default() }, ALWAYS);
+        folder.states(&[], Some(&|step| Triaged { baseline: Some(baseline.clone()), ..step }));
+        assert_eq!(folder.bugs().0[&key("a")].on_baseline(), Some(&baseline));
+        folder.states(&[], Some(&|step| with_plan(step, "smaller", ALWAYS)));
+        let bugs = folder.bugs();
+        assert_eq!(bugs.0[&key("a")].on_baseline().map(|baseline| baseline.answer), expected);
+    }
 }
 
 #[test]
@@ -329,7 +384,7 @@ fn a_reproducer_that_a_cache_lacks_is_restored_from_its_journal() {
 
     fs::remove_file(&plan).expect("it was saved again");
     folder.night(Vec::new());
-    assert!(!plan.exists(), "the user has given up on it");
+    assert!(!plan.exists(), "the user has deleted it");
 }
 
 #[test]

@@ -1,10 +1,11 @@
-//! [`Triaged`]: what a nightly run has learnt about one bug, as its journal and summary have it.
+//! [`Triaged`]: what triage has learnt about one bug. A journal has one for each step, and a summary
+//! their total for each bug and target.
 
-use super::{Search, StoredPlan, TestedBuild};
+use super::{Candidate, OnBaseline, Search, StoredPlan, TestedBuild};
 use crate::{
-    ledger::{Build, Found, Program},
+    ledger::Found,
     nightly::records::rows::replay,
-    statistics::{Comparison, FAILURES, Runs},
+    statistics::{CONFIRMING_FAILURES, Runs},
 };
 use explain::bug::Shrunk;
 use findings::BugId;
@@ -15,7 +16,21 @@ use std::{
 };
 use text::words::counted;
 
-/// The triage of one bug in one nightly run.
+/// What triage can find out about a bug.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum QuestionKind {
+    /// Does a plan show it on tonight's build, and how often?
+    Recurs,
+    /// Does its reproducer fail on the baseline too?
+    InBaseline,
+    /// Does its reproducer pass often enough on a later build?
+    IsFixed,
+    /// Does a smaller plan show it?
+    CanBeSmaller,
+}
+
+/// One step of a bug's triage, or all of them in one nightly run.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are the fields of a file")]
@@ -30,9 +45,12 @@ pub struct Triaged {
     /// The bug, as among the findings.
     pub identity: BugId,
     pub title: String,
-    /// False if the next nightly run continues it.
+    /// The question of a step. A total has none, nor has a step that only saved a failed plan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub question: Option<QuestionKind>,
+    /// False if a question is left for the next nightly run.
     pub finished: bool,
-    /// True if its time was too short for the next step of its search.
+    /// True if the time was too short for the step.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lacks_time: bool,
     /// The attempts on tonight's build, and whether any showed the bug.
@@ -42,12 +60,18 @@ pub struct Triaged {
     pub build: String,
     pub tested: TestedBuild,
     pub reproducer: Option<ReproducerReport>,
+    /// The directory of that failed run, relative to the night's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub run: Option<String>,
+    /// The plans that may become its reproducer, each with the runs that are new.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub candidates: Vec<Candidate>,
     /// The identities of the failures that the reproducer's run showed together.
     pub symptoms: BTreeSet<BugId>,
     /// The titles of those that are other names of the bug.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) other_names: BTreeMap<BugId, String>,
-    /// The id of the reproducer that the record had, and its runs tonight.
+    /// The id of the reproducer that the record had, and its new runs on tonight's build.
     pub(crate) rechecked_plan: Option<String>,
     pub rechecked: Runs,
     /// Why the last run without a verdict had none.
@@ -58,7 +82,7 @@ pub struct Triaged {
     pub plan: Option<StoredPlan>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub search: Option<Search>,
-    /// The same runs as `rechecked` if none of them failed, and whether the bug is fixed after them.
+    /// In a total, the same runs as `rechecked` if none of them failed. Then whether the bug is fixed after them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passed: Option<Runs>,
     pub fixed: bool,
@@ -77,7 +101,9 @@ pub struct Triaged {
     /// Why it could not go on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
+    /// Its time, and the part of that on the baseline.
     pub seconds: f64,
+    pub baseline_seconds: f64,
     /// How long the nightly run had lasted when it ended.
     pub(crate) ended_after_s: f64,
 }
@@ -94,36 +120,75 @@ pub struct ReproducerReport {
     pub shows: String,
     pub faults: usize,
     pub clients: u32,
-    /// Its runs on fresh clusters.
+    /// Its runs on builds that have the bug, the failure that chose it among them.
     pub runs: Runs,
-    /// The mean time of those that failed, from the start of the cluster to the verdict.
+    /// The time of one that failed, from the start of the cluster to the verdict.
     pub seconds: f64,
     /// The failure of the archived run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub found: Option<Found>,
+    /// The message of that failure, if it is a panic of a store.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub panic: Option<String>,
     /// What it needs, if it has a schedule and no earlier rounds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shrunk: Option<Shrunk>,
 }
 
-/// The runs of a reproducer on the baseline.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct OnBaseline {
-    pub answer: Comparison,
-    pub runs: Runs,
-    /// Why it is undecided.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub reason: Option<String>,
-    /// The servers on which it ran.
-    #[serde(default)]
-    pub builds: Vec<Build>,
-    /// The defects of an embedded one.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub defects: String,
-}
-
 impl Triaged {
+    /// Returns the total of the steps on each bug and target, without plans.
+    pub fn totals(steps: &[Self]) -> Vec<Self> {
+        let mut totals: Vec<Self> = Vec::new();
+        for step in steps {
+            match totals.iter_mut().find(|total| total.label == step.label) {
+                Some(total) => *total = std::mem::take(total).followed_by(step.without_plan()),
+                None => totals.push(step.without_plan()),
+            }
+        }
+        for total in &mut totals {
+            let runs = total.rechecked;
+            total.question = None;
+            total.passed = (runs.failed == 0 && runs.all() > 0).then_some(runs);
+        }
+        totals
+    }
+
+    fn followed_by(self, later: Self) -> Self {
+        let reproduced = if later.reproducer.is_some() { &later } else { &self }.clone();
+        let is_same_plan = self.rechecked_plan == later.rechecked_plan;
+        let rechecked = if is_same_plan { self.rechecked } else { Runs::default() };
+        Self {
+            tries: self.tries.saturating_add(later.tries),
+            recurred: self.recurred || later.recurred,
+            rechecked: rechecked.merge(later.rechecked),
+            undecided: later.undecided.or(self.undecided),
+            search: later.search.or(self.search),
+            is_another_bug: self.is_another_bug || later.is_another_bug,
+            baseline: later.baseline.or(self.baseline),
+            begun_anew: later.begun_anew.or(self.begun_anew),
+            error: later.error.or(self.error),
+            seconds: self.seconds + later.seconds,
+            baseline_seconds: self.baseline_seconds + later.baseline_seconds,
+            reproducer: reproduced.reproducer,
+            run: reproduced.run,
+            symptoms: reproduced.symptoms,
+            other_names: reproduced.other_names,
+            episode: reproduced.episode,
+            replay_flags: reproduced.replay_flags,
+            ..later
+        }
+    }
+
+    /// Returns true if no further step on its question should be made tonight.
+    pub(crate) fn ends_question(&self) -> bool {
+        self.lacks_time || self.error.is_some()
+    }
+
+    /// Returns true if a plan of the bug has passed on tonight's build.
+    pub(super) fn has_pass(&self) -> bool {
+        self.rechecked.valid > 0 || self.candidates.iter().any(|candidate| candidate.runs.valid > 0)
+    }
+
     /// Returns the command of its reproducer, where `night` is the folder of the nightly run.
     pub fn command(&self, night: &Path) -> Option<String> {
         let reproducer = self.reproducer.as_ref().filter(|own| !own.archive.is_empty())?;
@@ -145,15 +210,15 @@ impl Triaged {
         Some(replay(&night.join(self.episode.as_ref()?), &self.replay_flags))
     }
 
-    /// Returns true if it has found a new plan, and measured its rate.
+    /// Returns true if it has found a new plan that has failed more than once.
     pub(super) fn has_reliable_plan(&self) -> bool {
         let runs = self.reproducer.as_ref().map_or_default(|report| report.runs);
-        self.plan.is_some() && runs.failed >= FAILURES
+        self.plan.is_some() && runs.failed >= CONFIRMING_FAILURES
     }
 
     /// Returns it as summaries have it.
     pub(crate) fn without_plan(&self) -> Self {
-        Self { plan: None, ..self.clone() }
+        Self { plan: None, candidates: Vec::new(), ..self.clone() }
     }
 }
 
@@ -161,29 +226,7 @@ impl ReproducerReport {
     pub fn rate(&self) -> String {
         let failed = self.runs.failed;
         let runs = counted(self.runs.all(), "run");
-        format!("fails in {failed} of {runs} on fresh clusters, after about {:.0} s", self.seconds)
-    }
-}
-
-impl OnBaseline {
-    pub(crate) fn sentence(&self) -> String {
-        let Runs { valid, failed, unknown } = self.runs;
-        let runs = counted(self.runs.all(), "run");
-        let counts = match (failed, unknown) {
-            _ if self.runs.all() == 0 => "it did not run there".to_owned(),
-            (1.., _) => format!("it failed there in {failed} of {runs}"),
-            (_, 0) => format!("it passed there in {valid} of {runs}"),
-            _ => format!("it passed there in {valid} of {runs}, and the others decided nothing"),
-        };
-        let answer = match self.answer {
-            Comparison::Regression => "regression",
-            Comparison::AlsoInBaseline => "also in the baseline",
-            Comparison::Undecided => "undecided",
-        };
-        let reason = self.reason.as_ref().map_or_default(|reason| format!("; {reason}"));
-        let tikv = self.builds.iter().find(|build| build.program == Program::Tikv);
-        let build = tikv.map_or_default(|tikv| format!(" · TiKV {}", tikv.version));
-        format!("{answer}: {counts}{reason}{build}")
+        format!("fails in {failed} of {runs}, after about {:.0} s", self.seconds)
     }
 }
 

@@ -2,7 +2,7 @@
 //! Every report is made from these. Pure.
 
 use super::{
-    Bug, Bugs, Moment, OnTarget, Reproduced, TestedBuild, Triaged, on_target::Fixed,
+    Bug, Bugs, Moment, OnTarget, QUIET_DAYS, Reproduced, TestedBuild, Triaged, on_target::Fixed,
     record::Evidence,
 };
 use crate::{
@@ -27,11 +27,13 @@ const QUIET_MAX: usize = 50;
 pub enum State {
     #[default]
     New,
-    /// It showed after it was fixed.
+    /// It showed after it was fixed or closed.
     Back,
     Ongoing,
     /// It did not show, which proves nothing.
     NotSeen,
+    /// It has not shown for so long that it is no longer looked for. Nothing has proved a fix.
+    Closed,
     /// Its reproducer passed so often on later builds that its rate would have shown.
     Fixed,
 }
@@ -62,7 +64,10 @@ pub struct BugView {
     /// The runs of its reproducer on builds that had the bug.
     pub rate: Option<Runs>,
     pub fixed: Option<Fixed>,
-    /// Why a bug that did not show is not fixed, and what to do.
+    /// The night that closed it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub closed: Option<Moment>,
+    /// Why a bug that did not show is not fixed, and what happens next.
     pub unproven: Vec<String>,
 }
 
@@ -94,6 +99,7 @@ impl State {
             Self::Back => "back",
             Self::Ongoing => "ongoing",
             Self::NotSeen => "not seen",
+            Self::Closed => "closed",
             Self::Fixed => "fixed",
         }
     }
@@ -109,6 +115,8 @@ impl Bug {
     pub fn state(&self, night: &str) -> State {
         if self.fixed().is_some() {
             State::Fixed
+        } else if self.closed().is_some() {
+            State::Closed
         } else if self.shown.last.night != night {
             State::NotSeen
         } else if self.first.night == night {
@@ -125,7 +133,10 @@ impl Bugs {
     /// Returns the bugs that are still looked for or had news in a recent night, the most urgent
     /// first, and the number of those that had to be left out.
     pub fn views(&self, tonight: &Tonight<'_>) -> (Vec<BugView>, usize) {
-        let news_in = |bug: &'_ Bug| bug.fixed().map_or(&bug.shown.last, |proof| &proof.on).clone();
+        let news_in = |bug: &'_ Bug| {
+            let resolved = bug.fixed().map(|proof| &proof.on).or(bug.closed());
+            resolved.unwrap_or(&bug.shown.last).clone()
+        };
         let is_listed = |bug: &&Bug| {
             let night = news_in(bug).night;
             let is_recent = night == tonight.name || tonight.recent.contains(&*night);
@@ -145,14 +156,15 @@ impl Bugs {
 }
 
 impl BugView {
-    /// Returns true if it is neither fixed nor excused.
+    /// Returns true if it is neither fixed, closed nor excused.
     pub fn is_open(&self) -> bool {
-        !self.found.known && self.state != State::Fixed
+        !self.found.known && self.state < State::Closed
     }
 
-    /// Returns true if it showed in this night, or was fixed in it.
+    /// Returns true if it showed in this night, or was fixed or closed in it.
     pub fn is_news_of(&self, night: &str) -> bool {
-        self.state.has_shown() || self.fixed.as_ref().is_some_and(|proof| proof.on.night == night)
+        let resolved = self.fixed.as_ref().map(|proof| &proof.on).or(self.closed.as_ref());
+        self.state.has_shown() || resolved.is_some_and(|resolved| resolved.night == night)
     }
 }
 
@@ -180,6 +192,7 @@ impl Tonight<'_> {
             links: None,
             rate: bug.reproducer.as_ref().map(|reproducer| reproducer.runs),
             fixed: bug.fixed().cloned(),
+            closed: bug.closed().cloned(),
             unproven,
         }
     }
@@ -222,55 +235,49 @@ impl Tonight<'_> {
             let why = "no plan has always shown it here; once you have fixed it, pass --fixed";
             return Vec::from_iter((!has_rate).then(|| why.into()));
         }
+        let closing = format!("it is closed once it has not shown for {QUIET_DAYS} days");
         if bug.plans.is_empty() {
-            return vec!["no saved plan repeats it, so nothing can prove a fix".into()];
+            return vec![format!("no saved plan repeats it; {closing}")];
         }
-        let files: Vec<_> =
-            bug.plans.iter().map(|name| format!("failing-plans/{name}.plan.json")).collect();
-        let give_up = format!(
-            "to give up on it, delete {} in the folder of nights, and close its issue",
-            files.join(" and ")
-        );
         if bug.plan().is_none() {
-            return vec![format!("it has no reproducer, so nothing can prove a fix; {give_up}")];
+            return vec![format!("no plan has shown it twice, so passes prove nothing; {closing}")];
         }
         let sentence = |target: &OnTarget| {
-            let why = self.lack_of_proof(bug, target, &give_up);
+            let why = self.lack_of_proof(bug, target, &closing);
             if bug.targets.len() > 1 { format!("{}: {why}", target.origin.text()) } else { why }
         };
         bug.targets.iter().filter(|target| target.fixed.is_none()).map(sentence).collect()
     }
 
-    fn lack_of_proof(&self, bug: &Bug, target: &OnTarget, give_up: &str) -> String {
+    fn lack_of_proof(&self, bug: &Bug, target: &OnTarget, closing: &str) -> String {
         let Some(number) = target.origin.successor(&self.settings.targets) else {
-            return format!("the target that showed it is not in the settings; {give_up}");
+            return format!("the target that showed it is not in the settings; {closing}");
         };
         let name = self.settings.target_name(number);
         let triage = self.triage.iter().rfind(|it| it.key == bug.key && it.target == name);
         let row = self.rows.iter().rfind(|row| row.kind.is_run() && row.step.target == name);
         let of_row = row.map(|row| TestedBuild::of(&row.builds, &row.defects));
         if let Some(build) = triage.map(|result| result.tested.clone()).or(of_row) {
-            if target.shown_on.iter().any(|failed| build.is_same(failed)) {
+            if target.has_shown_on(&build) {
                 return "this very build has shown it, so only a later one can prove a fix".into();
             }
             if !build.is_later_than(&target.shown_on) {
                 return format!(
-                    "a later version has shown it, so this one cannot prove a fix; test that version or a higher one, or, {give_up}"
+                    "a later version has shown it, so this one cannot prove a fix; {closing}"
                 );
             }
             if !target.showed_before(&build) {
                 return format!(
-                    "this build, or a part of it, was tested before the bug showed, so it cannot prove a fix; test a later one, or, {give_up}"
+                    "this build, or a part of it, was tested before the bug showed, so it cannot prove a fix; {closing}"
                 );
             }
         }
         let Some(needed) = bug.passes_needed(target) else {
-            return format!("its reproducer fails too rarely to prove a fix; {give_up}");
+            return format!("its reproducer fails too rarely to prove a fix; {closing}");
         };
         let rest = match triage {
             Some(Triaged { undecided: Some(why), .. }) => format!("a run decided nothing: {why}"),
-            Some(_) => "later nightly runs add the rest".into(),
-            None => "only triage adds to them, and it has not run tonight".into(),
+            _ => "later nightly runs add the rest".into(),
         };
         format!(
             "its reproducer has {} of the {needed} passes that prove a fix; {rest}",

@@ -70,7 +70,7 @@ impl BugStore {
             }
         }
         store.notes.sort();
-        // A user gives up on a bug by deleting its saved plans.
+        // A user may have deleted a saved plan, so that it no longer runs.
         let saved = failing.names();
         for bug in store.stored.0.values_mut() {
             bug.plans.retain(|name| saved.contains(name));

@@ -56,7 +56,7 @@ pub fn summary(results: &Results) -> Summary {
         findings: Vec::new(),
         name: folders::name_of(&results.folder),
         bugs: Vec::new(),
-        triage: journal.triaged.iter().map(Triaged::without_plan).collect(),
+        triage: Triaged::totals(&journal.triaged),
         fixed: header.fixed.clone(),
         builds: journal.builds().listed(),
         notes,

@@ -189,6 +189,9 @@ impl Summary {
         if fixed > 0 {
             parts.push(format!("{fixed} fixed"));
         }
+        if count(State::Closed) > 0 {
+            parts.push(format!("{} closed", count(State::Closed)));
+        }
         let known_shown = known.iter().filter(|bug| bug.state.has_shown()).count();
         if known_shown > 0 {
             parts.push(counted(known_shown, "known bug"));

@@ -37,6 +37,7 @@ fn card(bug: &BugView, summary: &Summary, places: &Places<'_>) -> Html {
         _ if bug.found.known => "dim",
         State::New | State::Back | State::Ongoing => "word-invalid",
         State::NotSeen => "word-unknown",
+        State::Closed => "dim",
     };
     // A new bug fails the job, and a known one does not.
     let state = match bug.state {
