@@ -239,4 +239,20 @@ mod tests {
             assert_eq!(exit_code(settings, &["x"], &[&own, &valid]), code);
         }
     }
+
+    #[test]
+    fn a_rejected_plan_is_an_error_only_if_its_fix_was_declared() {
+        let step = Step::new(Role::Fix { bug: "x".into() }, "binaries");
+        let rejected = Record {
+            kind: StepReason::DeclaredFix,
+            step,
+            outcome: RunOutcome::Crash,
+            exit_code: Some(64),
+            ..cell("fixed.x", None)
+        };
+        let settings = "sweep = true\ntargets = ['binaries']";
+        let rows = [&rejected, &cell("p.binaries", None)];
+        assert_eq!(exit_code(settings, &[], &rows), 0);
+        assert_eq!(exit_code(settings, &["x"], &rows), 64);
+    }
 }

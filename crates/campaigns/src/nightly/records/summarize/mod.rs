@@ -19,7 +19,10 @@ use super::{
     summary::{FORMAT, Impossible, Summary, VERSION, ending, found, times_shown, trend::Trend},
     trust,
 };
-use crate::ledger::{Record, Role, RunOutcome, Scope, Skip, Skipped, Tally};
+use crate::{
+    CommandEnd,
+    ledger::{Record, Role, RunOutcome, Scope, Skip, Skipped, Tally},
+};
 use std::{borrow::Cow, collections::BTreeSet};
 
 /// The number of nights that are compared.
@@ -87,11 +90,24 @@ pub fn tonight<'a>(summary: &'a Summary, past: &'a [PastNight]) -> Tonight<'a> {
 
 fn skipped_steps(results: &Results) -> Vec<Skipped> {
     let mut all: Vec<_> = results.skipped.iter().cloned().chain(results.matrix.skipped()).collect();
+    all.extend(results.journal.rows.iter().filter_map(|row| ruled_out(row, results)));
     // A resumed run divides its time anew, so these steps may still run.
     if results.journal.over.is_none() {
         all.retain(|step| !matches!(step.reason, Skip::NoTime | Skip::NoShare));
     }
     all
+}
+
+/// The tester adds the plans of upstream's fixes unasked. If a build turns out to lack what such a
+/// plan needs, the step is impossible, and no error of the user's settings.
+fn ruled_out(row: &Record, results: &Results) -> Option<Skipped> {
+    let Role::Fix { bug } = &row.step.role else { return None };
+    let is_declared = results.journal.header.fixed.contains(bug);
+    if is_declared || !results.codes.means(row.exit_code, CommandEnd::Refused) {
+        return None;
+    }
+    let reason = Skip::Impossible(row.reason().into());
+    Some(Skipped { label: row.label.clone(), step: row.step.clone(), reason })
 }
 
 fn impossible(step: &Skipped) -> Option<Impossible> {
@@ -105,6 +121,7 @@ fn tallied_rows(results: &Results, skipped: &[Skipped]) -> (Vec<Record>, Tally) 
     let Results { journal, matrix, .. } = results;
     let is_over = journal.over.is_some();
     let mut rows = [journal.rows_so_far(), situations::missed(journal, matrix)].concat();
+    rows.retain(|row| ruled_out(row, results).is_none());
     let (ledger, required) = goals::ledger(&journal.header, &rows, skipped);
     let scope = Scope { required, is_incomplete: !is_over, needs_new_tests: true, is_shard: false };
     let tally = ledger.tally(&scope);
