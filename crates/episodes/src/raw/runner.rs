@@ -4,7 +4,7 @@ use super::{
     Bed, Call, Format, RawFinding, RawObserver, Response, Sequence, Trace,
     finding::{Failed, is_race, is_slow},
     known,
-    overlap::Overlaps,
+    overlap::{Overlaps, has_lasting_read},
     rows, share_wave,
 };
 use crate::searching::{Bench, Failure, Failures, Group};
@@ -19,6 +19,8 @@ const MISSES_MAX: usize = 6;
 /// Some races need other sequences on the same store. So the last executions of a race are waves of
 /// its copies.
 const REPLAYED_WAVES: usize = 4;
+/// The same for a slow race, whose copies share its waits and restarts.
+const SLOW_REPLAYED_WAVES: usize = 2;
 const COPIES: usize = 12;
 /// An attempt with overlapping calls must fail this often in a row, so that shrinking stops while
 /// the race is still likely.
@@ -204,6 +206,22 @@ pub(super) fn reading_episodes(format: Format) -> String {
     format!("episodes that read values under {}", format.name())
 }
 
+/// Returns how many of the last executions of a replayed sequence are waves of its copies.
+fn replayed_waves(sequence: &Sequence) -> usize {
+    let has_overlap = sequence.steps.iter().any(|step| step.during.is_some());
+    // A change of settings spends the cluster, and its refusal could be the work of any copy.
+    let changes_settings = sequence.steps.iter().any(|step| step.setup.is_some());
+    // Copies would delay the work that such a read must outlast.
+    let holds_read = sequence.steps.iter().any(has_lasting_read);
+    if is_race(sequence) {
+        REPLAYED_WAVES
+    } else if has_overlap && !changes_settings && !holds_read {
+        SLOW_REPLAYED_WAVES
+    } else {
+        0
+    }
+}
+
 impl Bench for Runner<'_> {
     type Failure = Failed;
     type Trouble = Trouble;
@@ -229,7 +247,7 @@ impl Bench for Runner<'_> {
             if self.should_stop() {
                 return Err(Trouble::Other("it was interrupted".into()));
             }
-            let copies = if is_race(sequence) && left <= REPLAYED_WAVES { COPIES } else { 1 };
+            let copies = if left <= replayed_waves(sequence) { COPIES } else { 1 };
             let (mut traces, crash) = self.execute(&vec![sequence.clone(); copies], left == 1)?;
             let has_raced = traces.iter().filter(|it| overlaps.add(it)).count() > 0;
             let failed = traces.iter().position(|it| !Failed::all(sequence, it).is_empty());

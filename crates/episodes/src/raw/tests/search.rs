@@ -141,8 +141,14 @@ fn a_crash_that_an_earlier_run_has_shown_is_avoided_from_the_start() {
 #[test]
 fn a_race_is_replayed_alone_and_then_beside_its_copies() {
     let race = json!({"step": "put", "during": {"step": "get"}});
-    for (step, has_copies) in [(race, true), (json!({"step": "put"}), false)] {
-        let (mut bed, all) = (Brittle::default(), vec![sequence("v1", json!([step]))]);
+    let wait = json!({"step": "wait"});
+    for (steps, has_copies) in [
+        (json!([race]), true),
+        (json!([wait, race]), true),
+        (json!([{"step": "put"}]), false),
+        (json!([wait, {"step": "put"}]), false),
+    ] {
+        let (mut bed, all) = (Brittle::default(), vec![sequence("v1", steps)]);
         run(&Goal::Replay(all, Duration::ZERO), &mut bed, &mut Final::default());
         assert_eq!((bed.waves[0].0, bed.waves.iter().any(|it| it.0 > 1)), (1, has_copies));
     }
