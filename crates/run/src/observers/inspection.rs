@@ -61,9 +61,25 @@ impl<'a> Inspection<'a> {
         if !compares_replicas(stage.plan) {
             return;
         }
-        let result = self.compare_with_diverged(is_whole).boxed().await;
+        let result = if self.is_pointless() {
+            let reason = "the run had already failed, and too many stores had crashed".into();
+            let not_compared = vec![NotCompared { region: None, store: None, reason }];
+            ReplicaComparison { not_compared, ..ReplicaComparison::default() }
+        } else {
+            self.compare_with_diverged(is_whole).boxed().await
+        };
         let seen = FaultEvent::new(FaultStep::ReplicaComparison).with(field::COMPARISON, result);
         self.session.recording.nemesis_all(seen.pair());
+    }
+
+    /// Returns true if the run has failed, and crashes may have cost regions their majority. Every
+    /// read of such a region waits for its timeout.
+    fn is_pointless(&self) -> bool {
+        let stage = self.session.stage;
+        let lost = stage.cluster.lost_processes();
+        let down: BTreeSet<_> = lost.iter().filter_map(|process| process.store).collect();
+        let may_lack_majority = 2 * down.len() >= stage.plan.config.cluster.replicas as usize;
+        may_lack_majority && self.session.is_hurried() && self.session.has_crashed_server()
     }
 
     /// Includes the stores that TiKV's consistency check has ended, by restarting them meanwhile.

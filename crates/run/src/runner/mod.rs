@@ -32,7 +32,7 @@ use crate::{
     interrupt::{Interrupt, Urgency, protect_cluster_of},
     recording::audience::{Audience, Nobody},
 };
-use plan::Plan;
+use plan::{Plan, PlanSource};
 use run_directory::RunDirectory;
 use std::sync::Arc;
 use targets::under_test::UnderTest;
@@ -128,9 +128,19 @@ impl Runner {
     }
 
     /// Terminates the plan's cluster, or detaches from it. No signal cancels this.
+    ///
+    /// No check depends on how the servers exit. So they are killed if no user has asked for the
+    /// run, or if one has crashed, for which the others would wait in vain.
     pub fn terminate(&self, plan: &Plan, target: Arc<UnderTest>) {
         self.progress.phase(plan.config.target.ending(), None);
-        self.runtime.block_on(async move { target.terminate().await });
+        let is_throwaway = plan.execution.source == PlanSource::Tester;
+        self.runtime.block_on(async move {
+            if is_throwaway || !target.lost_processes().is_empty() {
+                target.discard().await;
+            } else {
+                target.terminate().await;
+            }
+        });
     }
 
     /// Runs a step to its end, unless a signal of this urgency cancels it first.

@@ -205,7 +205,8 @@ impl<C: ClusterUnderTest> Stage<'_, C> {
     /// Counts the keys; puts one more and counts again unless that was done. Keys written by
     /// transactions are read again instead.
     pub async fn count(&self, recording: &Arc<Recording>, one_more_is_put: bool, within: Duration) {
-        let op_timeout_max = if self.plan.is_round() { within } else { Duration::MAX };
+        let may_hurry = self.plan.is_round() || self.plan.execution.is_brief;
+        let op_timeout_max = if may_hurry { within } else { Duration::MAX };
         let op_timeout = self.count_op_timeout().min(op_timeout_max);
         if self.workload.is_transactional() {
             let library = as_rows(self.plan, self.cluster.library(&self.plan.config, op_timeout));

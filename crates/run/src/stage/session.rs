@@ -41,12 +41,22 @@ pub(crate) struct Session<'a> {
 }
 
 impl Session<'_> {
-    /// A round or a brief run that has failed does not wait out further bounds, which would cost its
-    /// search minutes. Nor does a run with a hung store.
+    /// Returns true if waiting out further bounds is pointless, and could cost a search minutes:
+    /// a store hangs, or `--fail-fast` has ended a round, a brief run or a run with a crashed server.
     pub fn is_hurried(&self) -> bool {
+        if self.hung.borrow().is_some() {
+            return true;
+        }
         let plan = self.stage.plan;
-        (plan.is_round() || plan.execution.is_brief) && self.has_failed.load(Ordering::Relaxed)
-            || self.hung.borrow().is_some()
+        self.has_failed.load(Ordering::Relaxed)
+            && (plan.is_round() || plan.execution.is_brief || self.has_crashed_server())
+    }
+
+    /// Returns true if a server has exited and stays down. A store that TiKV's consistency check has
+    /// ended is worth waiting for, because only the comparison of replicas shows its wrong data.
+    pub fn has_crashed_server(&self) -> bool {
+        let cluster = &self.stage.cluster;
+        !cluster.lost_processes().is_empty() && cluster.diverged_stores().is_empty()
     }
 
     /// Waits until the lock manager of a store has hung, and returns the store.
