@@ -52,6 +52,7 @@ mod majorities;
 mod namespaces;
 mod needs;
 mod network;
+mod night_time;
 mod ordinary_machines;
 mod pages;
 mod place;

@@ -46,7 +46,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<Exit, Failure> {
     }
     ending(match (args.compare_guided, args.is_sweep(&fuzzing)?) {
         (Some(seeds), _) => fuzz::compare(&fuzzing, seeds),
-        (None, true) => fuzz::run_sweep(&fuzzing, args.jobs.unwrap_or(1), &args.probe, &fixes),
+        (None, true) => fuzz::run_sweep(&fuzzing, args.jobs, &args.probe, &fixes),
         (None, false) => fuzz::command(&fuzzing, &fixes),
     })
 }

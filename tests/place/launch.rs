@@ -32,6 +32,8 @@ pub fn wrapper(program: impl AsRef<OsStr>) -> Command {
         }
     }
     let mut command = Command::new(program);
+    // On any machine, a search then has one job unless its test asks for more.
+    command.env("JEPSEN_JOB_CORES", "2");
     STATE.with(|state| command.env("XDG_STATE_HOME", state.path()).stdin(Stdio::null()));
     command
 }

@@ -4,15 +4,18 @@
 //! [`Ledger`]. It owns the jobs, the cluster that each job reuses, the time limit of a run, and
 //! interrupts. It tells each run which known bugs have been seen, so that the run spends no time on
 //! shrinking them again. Where known bugs are tolerated, it has them confirmed on the build.
+//!
+//! A job has one cluster at a time, and ends it before any work that does not use it.
 
 use crate::{
     CampaignError,
     attempts::{
         Attempt, Attempts, PlannedRun, RunResult,
+        children::Awaited,
         held::{HeldCluster, Reuse},
     },
     known::{Confirmations, Unconfirmed},
-    ledger::{Ledger, Policy, Record, Tolerated},
+    ledger::{Ledger, Phases, Policy, Record, Tolerated},
 };
 use findings::{Finding, known::Withdrawal};
 use harness::OutputOptions;
@@ -23,7 +26,7 @@ use run_directory::{RunDirectory, latest};
 use std::{
     collections::BTreeSet,
     panic::resume_unwind,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::atomic::{AtomicBool, Ordering::Relaxed},
     thread::ScopedJoinHandle,
     time::Duration,
@@ -152,15 +155,21 @@ impl<'a> Executor<'a> {
         let named = Mutex::default();
         let finish = |mut task: Task<C::Label>, mut result: RunResult| {
             name_new_lacks(&result.attempt, &named);
-            let plan = task.work.plan().or_else(|| C::plan_of(&task.label));
-            let unconfirmed = self.confirm(&result.attempt, plan, &task.folder)?;
+            let unconfirmed = match self.to_confirm::<C>(&task, &result.attempt) {
+                Some((judged, plan)) => {
+                    self.confirmations.of_run(judged, plan, self.attempts, &task.folder)?
+                }
+                None => Unconfirmed::default(),
+            };
             // A user's issue may still excuse what the registry no longer does.
             let withdraw =
                 |judged: Verdict| judged.without(&unconfirmed.absent, Withdrawal::PlanPasses);
             result.attempt.judged = result.attempt.judged.map(withdraw);
             let mut findings = lock().0.findings(&task.label, &result.attempt);
             unconfirmed.apply(&mut findings);
-            let record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
+            let mut record = Record::of(&result.attempt, task.work.plan(), findings, &self.policy);
+            record.phases = Phases::of(&result, plan_of::<C>(&task));
+            record.jobs = (self.jobs > 1).then_some(self.jobs);
             inspect(&mut task.label, &result, &record)?;
             let (campaign, ledger) = &mut *lock();
             if let Some(record) = campaign.review(task.label, result, record)? {
@@ -183,7 +192,14 @@ impl<'a> Executor<'a> {
                     task.work.plan().into_iter().for_each(run::interrupt::protect_cluster_of);
                     let result = self.execute(&task, &mut held)?;
                     finishing.take().map_or(Ok(()), joined)?;
-                    if C::overlaps_next(&task.label) {
+                    // A confirmation starts a cluster of its own.
+                    let starts_cluster = self
+                        .to_confirm::<C>(&task, &result.attempt)
+                        .is_some_and(|(judged, plan)| self.confirmations.need_runs(judged, plan));
+                    if starts_cluster {
+                        held.end();
+                    }
+                    if C::overlaps_next(&task.label) && !starts_cluster {
                         finishing = Some(scope.spawn(|| finish(task, result).inspect_err(fail)));
                     } else {
                         finish(task, result)?;
@@ -200,17 +216,15 @@ impl<'a> Executor<'a> {
         })
     }
 
-    fn confirm(
+    /// Returns a run's verdict and plan, if the known bugs that excuse it must be confirmed.
+    fn to_confirm<'t, C: Campaign>(
         &self,
-        attempt: &Attempt,
-        plan: Option<&Plan>,
-        folder: &Path,
-    ) -> Result<Unconfirmed, CampaignError> {
-        match (self.policy.tolerated, &attempt.judged, plan) {
-            (Tolerated::KnownBugs, Ok(judged), Some(plan)) => {
-                self.confirmations.of_run(judged, plan, self.attempts, folder)
-            }
-            _ => Ok(Unconfirmed::default()),
+        task: &'t Task<C::Label>,
+        attempt: &'t Attempt,
+    ) -> Option<(&'t Verdict, &'t Plan)> {
+        match (self.policy.tolerated, &attempt.judged, plan_of::<C>(task)) {
+            (Tolerated::KnownBugs, Ok(judged), Some(plan)) => Some((judged, plan)),
+            _ => None,
         }
     }
 
@@ -222,7 +236,10 @@ impl<'a> Executor<'a> {
         let Task { folder, time_max, .. } = task;
         let own_output = folder.join("output.txt");
         let run = match &task.work {
-            Work::Command(arguments) => return self.command(arguments, task, own_output),
+            Work::Command(arguments) => {
+                held.end();
+                return self.command(arguments, task, own_output);
+            }
             Work::Plan(plan) => {
                 PlannedRun::new(plan, RunDirectory::create_apart(folder, &plan.config.name)?)
             }
@@ -252,11 +269,17 @@ impl<'a> Executor<'a> {
         latest::clear(folder)
             .map_err(|error| CampaignError::File("remove", latest.clone(), error))?;
         let arguments = [arguments, &[format!("--runs-dir={}", folder.display())]].concat();
-        let ended = self.attempts.children().run(&arguments, &output, *time_max)?;
+        let history = RunDirectory::at(latest.clone()).history();
+        let awaited = Awaited::run(&output, *time_max, &history);
+        let ended = self.attempts.children().execute(&arguments, &awaited)?;
         let run =
             RunDirectory::at(std::fs::canonicalize(latest::follow(&latest)).unwrap_or(latest));
         Ok(RunResult { attempt: Attempt::read(run, &output), ended, output })
     }
+}
+
+fn plan_of<C: Campaign>(task: &Task<C::Label>) -> Option<&Plan> {
+    task.work.plan().or_else(|| C::plan_of(&task.label))
 }
 
 /// Prints each lack of a build with the first run that meets it, whose own output nobody sees.

@@ -44,6 +44,27 @@ pub(crate) struct ChildEnd {
     pub took: Duration,
     /// True if it was asked to end because it took too long.
     pub took_too_long: bool,
+    /// The part of `took` before its history began, if it recorded one.
+    pub before_history: Option<Duration>,
+}
+
+/// The files and the time limit of a command or run that is waited for.
+pub(crate) struct Awaited<'a> {
+    /// The file for what it prints.
+    pub output: &'a Path,
+    /// After this time it is asked to end, and its verdict so far counts.
+    pub time_max: Duration,
+    /// The history that it begins once its cluster is ready.
+    pub history: Option<&'a Path>,
+    /// The file that gets its exit code, if its process goes on afterwards.
+    pub exit_code_file: Option<&'a Path>,
+}
+
+impl<'a> Awaited<'a> {
+    /// A run that has a process of its own.
+    pub fn run(output: &'a Path, time_max: Duration, history: &'a Path) -> Self {
+        Self { output, time_max, history: Some(history), exit_code_file: None }
+    }
 }
 
 /// Starts this program again, and waits for it.
@@ -70,25 +91,34 @@ impl Children {
         self.interrupt.urgency() == Urgency::Now
     }
 
-    /// Runs a command for `time_max` at most; then it is asked to end, and its verdict so far
-    /// counts. `None` if this program was interrupted before or meanwhile: then the command may not
-    /// have begun.
+    /// Executes a command that records no history, for `time_max` at most.
     pub fn run(
         &self,
         arguments: &[String],
         output: &Path,
         time_max: Duration,
     ) -> Result<Option<ChildEnd>, CampaignError> {
+        self.execute(arguments, &Awaited { output, time_max, history: None, exit_code_file: None })
+    }
+
+    /// Runs a command, and waits for it. `None` if this program was interrupted before or
+    /// meanwhile: then the command may not have begun.
+    pub fn execute(
+        &self,
+        arguments: &[String],
+        awaited: &Awaited<'_>,
+    ) -> Result<Option<ChildEnd>, CampaignError> {
         if self.are_interrupted() {
             return Ok(None);
         }
+        let output = awaited.output;
         let mut child = self.start(arguments, output, Stdio::null()).map_err(|error| {
             CampaignError::NotCarriedOut(format!(
                 "cannot start a run that writes to {}: {error}",
                 output.display()
             ))
         })?;
-        self.await_end(&mut child, output, time_max, None)
+        self.await_end(&mut child, awaited)
     }
 
     /// Starts a command; `input` is its standard input.
@@ -119,20 +149,23 @@ impl Children {
     }
 
     /// Waits for a run; `None` if an interrupt ended it. The run is over when its process is, or
-    /// when the file `ended` has its exit code. If a signal ends it, `output` gets a line about that.
+    /// when a file has its exit code. If a signal ends it, its output gets a line about that.
     pub(super) fn await_end(
         &self,
         child: &mut Child,
-        output: &Path,
-        time_max: Duration,
-        ended: Option<&Path>,
+        awaited: &Awaited<'_>,
     ) -> Result<Option<ChildEnd>, CampaignError> {
+        let Awaited { output, time_max, history, exit_code_file } = *awaited;
         let begun = Instant::now();
+        let mut before_history = None;
         let (mut signalled, mut killed) = (Urgency::None, false);
         loop {
             let overdue = begun.elapsed().saturating_sub(time_max);
             let status = child.try_wait().map_err(CampaignError::System)?;
-            let written = ended.and_then(|file| std::fs::read_to_string(file).ok());
+            let written = exit_code_file.and_then(|file| std::fs::read_to_string(file).ok());
+            if before_history.is_none() && history.is_some_and(Path::exists) {
+                before_history = Some(begun.elapsed());
+            }
             if status.is_some() || written.is_some() {
                 let took_too_long = signalled != Urgency::None;
                 if let Some(number) =
@@ -145,7 +178,7 @@ impl Children {
                     None => status.and_then(|status| status.code()),
                 };
                 let took = begun.elapsed();
-                let ended = ChildEnd { code, took, took_too_long };
+                let ended = ChildEnd { code, took, took_too_long, before_history };
                 return Ok((!self.are_interrupted()).then_some(ended));
             }
             let wanted = self.interrupt.urgency().max(match overdue {

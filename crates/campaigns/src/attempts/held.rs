@@ -5,6 +5,9 @@
 //! `internal-runs`, and sends it a `request` for each run. There `serving` runs the plan, and
 //! `cluster` decides whether the next run may have the same cluster.
 //!
+//! A cluster never waits while other work runs: idle stores take CPU time and memory from it. Nor is
+//! it paused or killed for later, because that would be a fault which no plan or history has.
+//!
 //! A *campaign* is a command that runs many plans, such as `fuzz` or `shrink`. A *round* is a run
 //! that is meant to share a long-lived cluster and its data with other rounds.
 
@@ -22,7 +25,7 @@ pub use self::serving::serve;
 use self::{folder::ClustersFolder, request::Request, reuse::Repeated};
 use super::{
     Handover, PlannedRun,
-    children::{ChildEnd, Children, last_output_line, output_text},
+    children::{Awaited, ChildEnd, Children, last_output_line, output_text},
 };
 use crate::CampaignError;
 use plan::Plan;
@@ -91,8 +94,13 @@ impl HeldCluster {
         process.send(&request)?;
         let exit_code_file = request.exit_code_file();
         let child = &mut process.child;
-        let ended =
-            children.await_end(child, &request.output, run.time_max, Some(&exit_code_file))?;
+        let awaited = Awaited {
+            output: &request.output,
+            time_max: run.time_max,
+            history: Some(&run.directory.history()),
+            exit_code_file: Some(&exit_code_file),
+        };
+        let ended = children.await_end(child, &awaited)?;
         let _ = std::fs::remove_file(exit_code_file);
         if let Some(repeated) = &mut self.repeated {
             repeated.is_running = std::fs::remove_file(request.cluster_kept_file()).is_ok();
@@ -122,8 +130,11 @@ impl HeldCluster {
         })
     }
 
-    /// Ends the subprocess and its cluster.
-    fn end(&mut self) {
+    /// Ends the subprocess and its cluster. The next run starts new ones.
+    pub(crate) fn end(&mut self) {
+        if let Some(repeated) = &mut self.repeated {
+            repeated.is_running = false;
+        }
         let Some(Subprocess { mut child, requests, _clusters, .. }) = self.process.take() else {
             return;
         };

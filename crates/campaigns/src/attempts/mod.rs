@@ -5,6 +5,7 @@
 //! that keeps its cluster (`held`), so that a hang or a crash costs only one attempt. The callers
 //! choose the plans and draw the conclusions.
 
+mod batch;
 pub mod children;
 pub mod held;
 mod other_build;
@@ -23,7 +24,7 @@ pub(crate) use streak::Streak;
 
 use crate::CampaignError;
 use checker::Validity;
-use children::{ChildEnd, Children};
+use children::{Awaited, ChildEnd, Children};
 use findings::{Failure, Finding, Gap};
 use harness::{Checks, HarnessError, Unreported};
 use held::HeldCluster;
@@ -105,13 +106,21 @@ impl Attempts {
     }
 
     /// Simulates a plan, or runs it on the held cluster if it can share one, or in a process of its own.
+    /// A held cluster that it does not use ends first.
     pub(crate) fn execute(
         &self,
         run: PlannedRun<'_>,
-        held: Option<&mut HeldCluster>,
+        mut held: Option<&mut HeldCluster>,
     ) -> Result<RunResult, CampaignError> {
         let config = &run.plan.config;
-        if config.target.capabilities().virtual_time {
+        let is_simulated = config.target.capabilities().virtual_time;
+        // The process that holds a cluster serves no pages.
+        let can_share_cluster =
+            config.target.is_ours() && !is_simulated && !run.options.is_watched();
+        if !can_share_cluster && let Some(unused) = held.take() {
+            unused.end();
+        }
+        if is_simulated {
             let attempt = self.simulate(run.plan, run.directory)?;
             return Ok(RunResult { attempt, ended: None, output: run.output_file });
         }
@@ -119,11 +128,9 @@ impl Attempts {
         heal::on_cluster_of(&config.target)?;
         heal::before_a_run()?;
         targets::process::programs::hold(config)?;
-        // The process that holds a cluster serves no pages.
-        let can_share_cluster = config.target.is_ours() && !run.options.is_watched();
         let ended = match held {
-            Some(held) if can_share_cluster => held.execute(&self.children, &run)?,
-            _ => self.run_in_own_process(&run)?,
+            Some(held) => held.execute(&self.children, &run)?,
+            None => self.run_in_own_process(&run)?,
         };
         let attempt = Attempt::read(run.directory, &run.output_file);
         Ok(RunResult { attempt, ended, output: run.output_file })
@@ -137,7 +144,9 @@ impl Attempts {
             run.directory.path().display().to_string(),
             format!("--unstored={}", serde_json::to_string(&handover)?),
         ];
-        let ended = self.children.run(&arguments, &run.output_file, run.time_max)?;
+        let history = run.directory.history();
+        let awaited = Awaited::run(&run.output_file, run.time_max, &history);
+        let ended = self.children.execute(&arguments, &awaited)?;
         // The process may have been killed, and the next attempt may be on another cluster.
         heal::on_cluster_of(&run.plan.config.target)?;
         Ok(ended)

@@ -103,7 +103,7 @@ impl Sought {
     }
 
     /// Returns true if the failure is attributed to a bug in the registry of known bugs.
-    fn is_registered(&self) -> bool {
+    pub(super) fn is_registered(&self) -> bool {
         matches!(self.focus.cause, Cause::Registered(_))
     }
 

@@ -46,7 +46,7 @@ use judge::RunVerdict;
 pub fn command(fuzzing: &Fuzzing, fixes: &[Fix]) -> Result<RunVerdict, CampaignError> {
     let is_real = fuzzing.space.target.capabilities().controls_tikv();
     let tolerated = if is_real { Tolerated::KnownBugs } else { Tolerated::Nothing };
-    search::run(fuzzing, 1, tolerated, fixes, &[], |earlier| {
+    search::run(fuzzing, tolerated, fixes, &[], |earlier| {
         let seeds = fuzzing.seeds(earlier.iter().map(|(seed, _)| *seed).collect());
         Ok(Plans::new(&fuzzing.space, seeds, earlier, fuzzing.guided))
     })

@@ -16,7 +16,6 @@ use crate::{
     executor::{Campaign, Executor, Task, Work},
     ledger::{Ledger, Policy, Record, Role, RunOutcome, Scope, Tolerated},
     seed_shards::SeedRecord,
-    spare_jobs,
     warnings::Warnings,
 };
 use checker::Validity;
@@ -51,7 +50,6 @@ struct Search<'a, S> {
 /// Runs a search. `source` gets the seeds that failed earlier, each with the space that gives its plan.
 pub(super) fn run<S: Source>(
     fuzzing: &Fuzzing,
-    jobs: u32,
     tolerated: Tolerated,
     fixes: &[Fix],
     probes: &[String],
@@ -62,9 +60,6 @@ pub(super) fn run<S: Source>(
     printing::beginning(fuzzing, &regressions);
     let attempts = &Attempts::new()?;
     let source = source(regressions.failed_in(space))?;
-    if source.jobs().is_some() && probes.len() != 1 {
-        spare_jobs::note(jobs as usize, true);
-    }
     heal::before_a_run()?;
     fixes.iter().filter_map(Fix::warning).for_each(text::note);
     let bugs: Vec<String> = fixes.iter().map(|it| it.bug.to_owned()).collect();

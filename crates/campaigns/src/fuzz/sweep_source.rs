@@ -13,6 +13,7 @@ use super::{
 use crate::{
     CampaignError,
     agenda::{Agenda, Cut, Ended, Limit, Test, Tests},
+    jobs::{self, Demand},
     ledger::{Gap, Ledger, Record, Role, Skipped, Tally, Tolerated},
 };
 use judge::RunVerdict;
@@ -29,16 +30,16 @@ struct Scheduled {
     impossible: Vec<Skipped>,
 }
 
-/// Tests these fixes, and then runs the sweep on `jobs` clusters at once. The target must be real
-/// binaries. Named `probes` run once each; without any, the default ones take turns with rounds on a
+/// Tests these fixes, and then runs the sweep on `jobs` clusters at once, or on as many as fit.
+/// The target must be real binaries. Named `probes` run once each; without any, the default ones take turns with rounds on a
 /// long-lived cluster.
 pub fn run_sweep(
     fuzzing: &Fuzzing,
-    jobs: u32,
+    jobs: Option<u32>,
     probes: &[String],
     fixes: &[Fix],
 ) -> Result<RunVerdict, CampaignError> {
-    search::run(fuzzing, jobs, Tolerated::KnownBugs, fixes, probes, |earlier| {
+    search::run(fuzzing, Tolerated::KnownBugs, fixes, probes, |earlier| {
         Scheduled::new(fuzzing, jobs, probes, earlier)
     })
 }
@@ -48,7 +49,7 @@ impl Scheduled {
     /// from which it generates its plan.
     fn new(
         fuzzing: &Fuzzing,
-        jobs: u32,
+        jobs: Option<u32>,
         probes: &[String],
         earlier: Vec<(u64, Space)>,
     ) -> Result<Self, CampaignError> {
@@ -104,11 +105,12 @@ impl Scheduled {
         // Which tests are shortened to the time left, instead of being skipped.
         let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
         let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
-        if let Some(reason) = agenda.set_jobs(jobs as usize)
-            && jobs > 1
-        {
-            text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
-        }
+        let demand = Demand {
+            asked: jobs.map(|jobs| jobs as usize),
+            is_tikv: true,
+            tests: if probes.is_empty() { usize::MAX } else { probes.len() },
+        };
+        jobs::choose(demand, |jobs| agenda.set_jobs(jobs));
         Ok(Self { space: sweep.space, agenda, impossible })
     }
 }

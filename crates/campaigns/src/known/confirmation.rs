@@ -96,18 +96,20 @@ impl Confirmations {
         })
     }
 
+    /// Returns true if [`Self::of_run`] would have to run a plan.
+    pub fn need_runs(&self, judged: &Verdict, plan: &Plan) -> bool {
+        let is_open = |bug| !self.0.lock().contains_key(&Question::of(bug, plan));
+        unconfirmed_bugs(judged).into_iter().any(is_open)
+    }
+
     fn answered_by(
         &self,
         judged: &Verdict,
         plan: &Plan,
         mut run: impl FnMut(Plan) -> Result<Tried, CampaignError>,
     ) -> Result<Unconfirmed, CampaignError> {
-        let builds = judged.circumstances().builds;
-        let failures = judged.findings.iter().filter(|finding| finding.severity.is_failure());
-        let bugs: BTreeSet<&str> =
-            failures.filter_map(|finding| finding.known.as_deref()).collect();
         let mut unconfirmed = Unconfirmed::default();
-        for bug in bugs.into_iter().filter(|bug| known::is_unconfirmed(bug, &builds)) {
+        for bug in unconfirmed_bugs(judged) {
             let question = Question::of(bug, plan);
             // Another job with the same question waits for this answer.
             let mut answers = self.0.lock();
@@ -129,6 +131,14 @@ impl Confirmations {
         }
         Ok(unconfirmed)
     }
+}
+
+/// Returns the known bugs that excuse a run's failures, although nobody has checked its build.
+fn unconfirmed_bugs(judged: &Verdict) -> BTreeSet<&str> {
+    let builds = judged.circumstances().builds;
+    let failures = judged.findings.iter().filter(|finding| finding.severity.is_failure());
+    let bugs = failures.filter_map(|finding| finding.known.as_deref());
+    bugs.filter(|bug| known::is_unconfirmed(bug, &builds)).collect()
 }
 
 impl Question {

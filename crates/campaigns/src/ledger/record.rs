@@ -4,8 +4,8 @@
 //! entry of `records` in the file of a shard.
 
 use super::{
-    Build, Doubt, Effort, Found, Gap, Measurements, Policy, Role, RunOutcome, SelfTested, Skip,
-    Skipped, Step, StepReason, Warning,
+    Build, Doubt, Effort, Found, Gap, Measurements, Phases, Policy, Role, RunOutcome, SelfTested,
+    Skip, Skipped, Step, StepReason, Warning,
 };
 use crate::attempts::Attempt;
 use findings::{Finding, Requested, RunVerdict, Status, Topic, known};
@@ -58,6 +58,11 @@ pub struct Record {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended_after_s: Option<f64>,
     pub measured: Option<Measurements>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phases: Option<Phases>,
+    /// The number of jobs that shared the machine, if there were several.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub jobs: Option<usize>,
     /// The situations that the run reached.
     #[serde(default)]
     pub reached: BTreeSet<Sometimes>,

@@ -165,11 +165,6 @@ impl StepReason {
     pub fn word(self) -> String {
         if self == Self::Matrix { "new plan".into() } else { self.to_string() }
     }
-
-    /// Returns true if such a step looks for something that is not known yet.
-    pub(crate) fn is_new_test(self) -> bool {
-        matches!(self, Self::Matrix | Self::DeclaredFix)
-    }
 }
 
 impl fmt::Display for StepReason {

@@ -33,7 +33,7 @@ pub fn list(request: &Request<'_>, mut matrix: Matrix) -> Result<CommandEnd, Cam
     let forecast = Forecast::of(&mut agenda, &header, rows)?;
     forecast.print(&matrix, &header.settings);
     if header.shard.is_whole() {
-        if let Some(rotation) = Rotation::of(&mut matrix, &header, options.jobs)? {
+        if let Some(rotation) = Rotation::of(&mut matrix, &header, agenda.jobs())? {
             text::result(rotation);
         }
         forecast.warn_of_untested(&header.settings);

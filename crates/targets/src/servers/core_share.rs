@@ -122,7 +122,7 @@ fn cores_needed(key: &str, value: &Value) -> u64 {
 }
 
 /// Returns the cores of one job of this process.
-pub(crate) fn of_job() -> u64 {
+pub fn of_job() -> u64 {
     let jobs = 1 + FURTHER_JOBS.load(Relaxed);
     (number(JOB_CORES).unwrap_or_else(of_machine) / jobs).max(CORES_MIN)
 }

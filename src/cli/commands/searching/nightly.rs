@@ -26,7 +26,8 @@ pub struct NightlyArgs {
     /// 6h) [default: 1h]
     #[arg(long = "time-limit", alias = "budget", value_name = "TIME", value_parser = parse_ms)]
     pub budget: Option<u64>,
-    /// Number of clusters that run at once; allow two cores for each [default: 1]
+    /// Number of clusters that run at once; allow two cores for each [default: as many as the idle
+    /// cores and the memory allow, up to 8]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
     /// Random seed of the order and of every run [default: random, and printed]
@@ -110,7 +111,7 @@ impl NightlyArgs {
         options.fixed = [fixed, self.fixed.clone()].concat();
         options.fixed.sort();
         options.fixed.dedup();
-        options.jobs = self.jobs.map(usize::from).or(jobs).unwrap_or(1);
+        options.jobs = self.jobs.map(usize::from).or(jobs);
         options.triage = triage.unwrap_or(true);
         options.baseline = self.baseline.clone().or(baseline).filter(|it| !it.trim().is_empty());
         options.disk_limit = disk_limit;

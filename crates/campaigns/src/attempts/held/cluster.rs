@@ -90,8 +90,7 @@ impl Held {
             return Ok(None);
         };
         // No history will have this exit, and the search must not pass.
-        self.give_earlier_rounds(run);
-        self.end(Some(run)).await;
+        self.end_after_error(run).await;
         Err(CampaignError::NotCarriedOut(format!("after the previous round, {exit}")))
     }
 
@@ -122,10 +121,18 @@ impl Held {
             && target.await_healthy(WHOLE_AGAIN_WITHIN).await.is_ok()
     }
 
+    /// Returns true if a later run may get the cluster after a run of this plan, provided that its
+    /// verdict allows it.
+    pub fn may_outlive(&self, plan: &Plan, reuse: Option<Reuse>) -> bool {
+        let restarts_crashed = self.is_long_lived && reuse.is_none();
+        let is_complete = restarts_crashed || self.target.lost_processes().is_empty();
+        is_complete && is_worth_keeping(plan, reuse)
+    }
+
     /// Returns true if a run whose faults were healed has left nothing that could fail the next one.
     pub fn survives(&self, plan: &Plan, judged: &Verdict, reuse: Option<Reuse>) -> bool {
         let is_sound = if let Some(reuse) = reuse {
-            reuse.allows(judged) && self.target.lost_processes().is_empty()
+            reuse.allows(judged)
         } else if self.is_long_lived {
             let is_damage = |it: &findings::Finding| {
                 matches!(it.severity, Severity::WrongData | Severity::Stall)
@@ -138,20 +145,9 @@ impl Held {
                 && judged.validity == Validity::Unknown
                 && judged.has_gap()
                 && !judged.is_unhealthy();
-            (judged.validity == Validity::Valid || is_only_vacuous)
-                && self.target.lost_processes().is_empty()
+            judged.validity == Validity::Valid || is_only_vacuous
         };
-        // A disk that lost power, or that hung, may show it later.
-        let hurts_disks = matches!(self.needed.1.disk_faults, DiskMode::Fuse | DiskMode::System);
-        let alters_cluster = plan.has_fault(
-            |fault| matches!(fault.action, Verb::Operate(operation) if operation.is_lasting()),
-        );
-        is_sound
-            && !hurts_disks
-            && !alters_cluster
-            && plan.traits().leaves_cluster_reusable
-            && !plan.loses_store()
-            && plan.config.liveness.idle_regions == 0
+        is_sound && self.may_outlive(plan, reuse)
     }
 
     /// Copies the logs into a run's directory. A round gets only the lines since the previous one.
@@ -177,11 +173,16 @@ impl Held {
         let _ = std::fs::remove_dir_all(kept.rounds());
     }
 
-    /// Ends the cluster and removes its data. Its logs go to the run that needs them, if any.
+    /// Ends the cluster of a run that decided nothing. The run gets the earlier rounds, and the logs
+    /// with any panic that has begun.
+    pub async fn end_after_error(self, run: &RunDirectory) {
+        self.give_earlier_rounds(run);
+        self.target.await_panics().await;
+        self.end(Some(run)).await;
+    }
+
+    /// Kills the servers and removes their data. Their logs go to the run that needs them, if any.
     pub async fn end(mut self, logs_to: Option<&RunDirectory>) {
-        if logs_to.is_some() {
-            self.target.await_panics().await;
-        }
         self.target.discard().await;
         if let Some(run) = logs_to {
             self.give_logs(run);
@@ -192,6 +193,47 @@ impl Held {
     }
 }
 
+/// Returns false if no later run can or will use the cluster of this plan, however its run ends.
+fn is_worth_keeping(plan: &Plan, reuse: Option<Reuse>) -> bool {
+    let is_wanted = match reuse {
+        Some(reuse) => reuse != Reuse::Never,
+        // A search has one standard test, whose many stores would slow down its long check.
+        None => !plan.is_standard_test(),
+    };
+    // A disk that lost power, or that hung, may show it later.
+    let (_, shape) = plan.cluster_needed();
+    let hurts_disks = matches!(shape.disk_faults, DiskMode::Fuse | DiskMode::System);
+    let alters_cluster = plan.has_fault(
+        |fault| matches!(fault.action, Verb::Operate(operation) if operation.is_lasting()),
+    );
+    is_wanted
+        && !hurts_disks
+        && !alters_cluster
+        && plan.traits().leaves_cluster_reusable
+        && !plan.loses_store()
+        && plan.config.liveness.idle_regions == 0
+}
+
 fn is_real(plan: &Plan) -> bool {
     plan.config.target.capabilities().real_tikv
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::{RunKind, config::Config, kind::StandardTest};
+
+    #[test]
+    fn a_cluster_is_kept_only_if_a_later_run_can_use_it() {
+        let kept = |plan: &Plan| {
+            let reuses = [None, Some(Reuse::AfterPass), Some(Reuse::Never)];
+            reuses.map(|reuse| is_worth_keeping(plan, reuse))
+        };
+        let plain = Plan::draw(Config::default()).expect("a plan");
+        assert_eq!(kept(&plain), [true, true, false]);
+        assert_eq!(kept(&plain.with_one_episode()), [false; 3]);
+        let mut standard = plain;
+        standard.kind = RunKind::StandardTest(StandardTest::default());
+        assert_eq!(kept(&standard), [false, true, false]);
+    }
 }

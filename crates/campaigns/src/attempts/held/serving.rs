@@ -3,8 +3,9 @@
 //! In: requests on standard input. Out: each run's history, verdict and output in its directory,
 //! and a file with its exit code.
 //!
-//! After each run, the verdict decides whether the cluster is kept for the next one. A *round* is a
-//! run that also shares its data with later runs on the cluster.
+//! A cluster that no later run can use ends before the history is checked. Otherwise the verdict
+//! decides whether it is kept. A *round* is a run that also shares its data with later runs on the
+//! cluster.
 
 use super::{Reuse, cluster::Held, request::Request};
 use crate::{CampaignError, parts::delete_keys};
@@ -133,9 +134,14 @@ impl Caller for HeldRun<'_> {
 
     fn recorded(&mut self) -> Result<(), CampaignError> {
         self.progress.finish();
+        let Some(mut cluster) = self.cluster.take() else { return Ok(()) };
         // The checks read the servers' logs from the run directory.
-        if let Some(cluster) = self.cluster {
+        if cluster.may_outlive(self.plan, self.request.reuse) {
             cluster.give_logs(self.directory);
+            *self.cluster = Some(cluster);
+        } else {
+            cluster.give_earlier_rounds(self.directory);
+            self.runtime.block_on(cluster.end(Some(self.directory)));
         }
         Ok(())
     }
@@ -171,6 +177,11 @@ impl HeldRun<'_> {
         let survives = troubles.is_empty()
             && verdict
                 .is_some_and(|verdict| cluster.survives(self.plan, verdict, self.request.reuse));
+        let is_decided = matches!(validity, Some(Validity::Valid | Validity::Invalid));
+        if !survives && !is_decided {
+            self.runtime.block_on(cluster.end_after_error(self.directory));
+            return;
+        }
         // A failure may depend on earlier rounds, so a replay needs their plans too.
         if !survives || validity == Some(Validity::Invalid) {
             cluster.give_earlier_rounds(self.directory);
@@ -196,8 +207,7 @@ impl HeldRun<'_> {
         if let Err(HarnessError::Record(_)) = result {
             self.progress.finish();
             if let Some(cluster) = self.cluster.take() {
-                cluster.give_earlier_rounds(self.directory);
-                self.runtime.block_on(cluster.end(Some(self.directory)));
+                self.runtime.block_on(cluster.end_after_error(self.directory));
             }
         }
         if self.plan.is_round()

@@ -77,6 +77,8 @@ impl Record {
             self.actions = actions_of(plan);
         }
         self.triggers = plan.traits().has_schedule.then(|| crate::triggers::of_plan(plan));
+        self.phases = checked.phases;
+        self.jobs = checked.jobs;
         self.is_stuck = checked.is_stuck;
         self.findings = checked.findings;
         self.warnings = checked.warnings;

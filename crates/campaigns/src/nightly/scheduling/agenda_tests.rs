@@ -294,10 +294,10 @@ fn summaries_count_rounds_apart_and_show_warnings() {
     assert_eq!(night.exit_code, 0);
     assert_eq!(night.answer(), "no new bug, 1 warning");
     assert_eq!(night.cells_ran().as_deref(), Some("2 rounds and 1 of 2 plans ran"));
-    assert!(markdown::text(&night).contains("\n2 rounds took 25 s (67 %).\n"));
+    assert!(markdown::text(&night).contains("\n2 rounds took 25 of 38 s (67 %).\n"));
     let table = table::lines(&night, Path::new("night"), report::Form::of_stdout()).join("\n");
     assert!(table.contains("in 1 run, first night/a.zip"), "{table}");
-    assert!(table.contains("\nrounds   2 rounds took 25 s (67 %).\n"), "{table}");
+    assert!(table.contains("\nrounds   2 rounds took 25 of 38 s (67 %).\n"), "{table}");
     for text in [table, markdown::text(&night), junit::xml(&night).expect("XML")] {
         assert!(text.contains("stray replica:"), "{text}");
         assert_shows_everything(&text);

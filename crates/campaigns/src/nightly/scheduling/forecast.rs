@@ -12,7 +12,7 @@ use crate::{
         records::{header::NightHeader, rows::clock_ms, summarize::goals},
         settings::{NightSettings, matrix::Matrix},
         steps::self_test_try::SelfTest,
-        views::markdown,
+        views::time_lines,
     },
 };
 use plan::{Plan, config::value_name};
@@ -108,7 +108,8 @@ impl Forecast {
 
     /// Prints the total for rounds, the runs that share a long-lived cluster.
     fn print_time_of_rounds(&self, matrix: &Matrix) {
-        match markdown::rounds(&self.rows, "would take") {
+        let all_s = self.rows.iter().map(|row| row.seconds).sum();
+        match time_lines::rounds(&self.rows, "would take", all_s) {
             Some(sentence) => text::result(sentence),
             None if matrix.rounds.is_empty() => {}
             None => text::result("no round would fit in the time limit"),
@@ -218,7 +219,7 @@ mod tests {
                 let known_issues = (0..40).map(issue).collect();
                 let settings = NightSettings { self_test, known_issues, ..sweep(minutes) };
                 let rows = night(settings, &[], Path::new("none"));
-                let new = rows.iter().filter(|it| it.kind.is_new_test());
+                let new = rows.iter().filter(|it| it.step.is_new_test());
                 let share = new.map(|it| it.seconds).sum::<f64>() / (minutes * 60) as f64;
                 assert!((0.8..=1.0).contains(&share), "{minutes} minutes: {share}");
             }

@@ -6,12 +6,12 @@
 
 use crate::{
     agenda::Agenda,
+    jobs::{self, Demand},
     ledger::Role,
     nightly::{
         records::{header::NightHeader, nights::earlier::Earlier},
         settings::{NightlyOptions, matrix::Matrix},
     },
-    spare_jobs,
 };
 use text::words::counted;
 
@@ -33,18 +33,14 @@ pub fn arrange(matrix: &mut Matrix, header: &NightHeader, earlier: &Earlier) {
     text::result(format_args!("{} s for {tests}", header.settings.budget.ms / 1_000));
 }
 
-/// Gives the agenda its jobs, and tells the user if there must be fewer or could be more. Returns
-/// a sentence if the machine is too small for them.
+/// Gives the agenda the user's number of jobs, or as many as fit on this machine. Returns a sentence
+/// if the machine is too small for them.
 pub fn set_jobs(agenda: &mut Agenda, matrix: &Matrix, options: &NightlyOptions) -> Option<String> {
-    let jobs = options.jobs;
-    match agenda.set_jobs(jobs) {
-        Some(reason) if jobs > 1 => {
-            text::note(format_args!("warning: using 1 job, not {jobs}: {reason}"));
-        }
-        None if matrix.cells_and_rounds().count() > jobs => {
-            spare_jobs::note(jobs, options.settings.real_target().is_some());
-        }
-        _ => {}
-    }
-    spare_jobs::crowding(agenda.jobs())
+    let demand = Demand {
+        asked: options.jobs,
+        is_tikv: options.settings.real_target().is_some(),
+        tests: matrix.cells_and_rounds().count(),
+    };
+    jobs::choose(demand, |jobs| agenda.set_jobs(jobs));
+    jobs::crowding(agenda.jobs())
 }

@@ -8,9 +8,9 @@
 use super::given_target::GivenTarget;
 use crate::{
     CampaignError,
+    jobs::JOBS_MAX,
     known::{KnownIssue, track_record},
     ledger::{Record, Role, SelfTestExtent},
-    spare_jobs::JOBS_MAX,
 };
 use judge::coverage::Sometimes;
 use plan::{Plan, config::times::parse_ms};

@@ -29,8 +29,8 @@ pub struct NightlyOptions {
     pub fixed: Vec<String>,
     /// True to list the runs instead of running them.
     pub dry_run: bool,
-    /// The number of clusters that run at once.
-    pub jobs: usize,
+    /// The number of clusters that run at once; `None` for as many as fit on the machine.
+    pub jobs: Option<usize>,
     /// True to search for a reproducer of each new failure, and to rerun reproducers to prove
     /// fixes.
     pub triage: bool,
@@ -60,7 +60,7 @@ impl NightlyOptions {
             exit_codes,
             fixed: Vec::new(),
             dry_run: false,
-            jobs: 1,
+            jobs: None,
             triage: true,
             baseline: None,
             disk_limit: None,

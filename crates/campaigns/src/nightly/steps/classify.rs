@@ -93,7 +93,7 @@ mod tests {
     use std::time::Duration;
 
     fn ended(code: Option<i32>) -> ChildEnd {
-        ChildEnd { code, took: Duration::from_secs(3), took_too_long: false }
+        ChildEnd { code, took: Duration::from_secs(3), took_too_long: false, before_history: None }
     }
 
     #[test]

@@ -75,7 +75,12 @@ mod tests {
         let ended = it.run(|arguments, output| {
             std::fs::write(output, format!("output of {}", arguments[0])).expect("written");
             let code = if arguments[0] == "check" { check } else { verify };
-            Ok(Some(ChildEnd { code, took: Duration::ZERO, took_too_long: false }))
+            Ok(Some(ChildEnd {
+                code,
+                took: Duration::ZERO,
+                took_too_long: false,
+                before_history: None,
+            }))
         });
         ended.expect("executed").expect("not interrupted").1
     }

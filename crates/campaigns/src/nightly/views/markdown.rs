@@ -4,6 +4,7 @@
 
 use super::{
     card::{Card, cards},
+    time_lines,
     triage_lines::Line,
 };
 use crate::{
@@ -35,9 +36,9 @@ pub fn text(summary: &Summary) -> String {
         "Seed {}{shard}. {} {}\n",
         summary.seed,
         tally(summary),
-        time_spent(summary)
+        time_lines::spent(summary)
     );
-    text.extend(rounds_ran(summary).map(|it| it + "\n\n"));
+    text.extend(time_lines::rounds_ran(summary).map(|it| it + "\n\n"));
     if let Some(sentence) = trust::distrust(&summary.rows) {
         let _ = writeln!(text, "**{}{}.**\n", sentence[..1].to_uppercase(), &sentence[1..]);
     }
@@ -73,47 +74,6 @@ pub fn tally(summary: &Summary) -> String {
         faults => format!(" Confirmed faults: {faults}."),
     };
     format!("{}{left}.{faults}", summary.tally.describe())
-}
-
-/// Says how much of the time of all steps, the self-test included, went to new tests.
-pub fn time_spent(summary: &Summary) -> String {
-    let (mut all, mut new, mut worked) = (0.0_f64, 0.0, 0.0);
-    for row in &summary.rows {
-        all += row.seconds;
-        if row.kind.is_new_test() {
-            new += row.seconds;
-            worked += row.measured.map_or(0.0, |it| it.under_test_s.min(row.seconds));
-        }
-    }
-    let triage: f64 = summary.triage.iter().map(|it| it.seconds).sum();
-    all += triage;
-    let triage = if triage < 1.0 { String::new() } else { format!(" Triage took {triage:.0} s.") };
-    let share = 100.0 * new / all.max(1.0);
-    let is_unmeasured =
-        |it: &Record| it.kind.is_new_test() && it.measured.is_none() && !it.never_started;
-    let at_least = if summary.rows.iter().any(is_unmeasured) { "at least " } else { "" };
-    let jobs = if summary.has_overlaps() { " Times are summed over all jobs." } else { "" };
-    format!(
-        "New plans took {new:.0} of {all:.0} s ({share:.0} %), and their clients ran for {at_least}{worked:.0} s.{triage}{jobs}"
-    )
-}
-
-/// Returns the sentence about the rounds, if a target has any.
-pub fn rounds_ran(summary: &Summary) -> Option<String> {
-    let none = || {
-        summary.has_rounds.then(|| {
-            format!("No round {}", if summary.over.is_some() { "ran" } else { "has ended" })
-        })
-    };
-    Some(rounds(&summary.rows, "took").or_else(none)? + ".")
-}
-
-/// Says how many of the steps are rounds, and their share of the time of all steps.
-pub fn rounds(rows: &[Record], verb: &str) -> Option<String> {
-    let own = || rows.iter().filter(|it| it.step.is_round());
-    let (count, seconds) = (own().count(), own().map(|it| it.seconds).sum::<f64>());
-    let share = 100.0 * seconds / rows.iter().map(|it| it.seconds).sum::<f64>().max(1e-3);
-    (count > 0).then(|| format!("{} {verb} {seconds:.0} s ({share:.0} %)", counted(count, "round")))
 }
 
 fn builds(summary: &Summary, text: &mut String) {
@@ -327,6 +287,7 @@ fn trend(nights: &[Trend], text: &mut String) {
         began,
         outcome,
         runs,
+        jobs,
         ok_per_second,
         longest_gap_ms,
         check_ms,
@@ -339,10 +300,11 @@ fn trend(nights: &[Trend], text: &mut String) {
                 <[u64; 2]>::from(it).map(text::words::seconds).join(", ")
             })
         });
+        let jobs = jobs.map_or_default(|jobs| format!(" in {jobs} jobs"));
         let measured = figures([*ok_per_second, *longest_gap_ms, *check_ms]);
         let _ = writeln!(
             text,
-            "| {} | {outcome} | {runs} | {measured} | {failover} | {recovery} |",
+            "| {} | {outcome} | {runs}{jobs} | {measured} | {failover} | {recovery} |",
             cell(began)
         );
     }
@@ -393,7 +355,7 @@ mod tests {
         assert!(text.contains(": failed: 1 new bug\n"), "{text}");
         assert!(text.contains("2 runs: 1 valid, 1 failed; 1 did not fit"));
         assert!(
-            text.contains(" New plans took 25 of 38 s (67 %), and their clients ran for 20 s."),
+            text.contains(" Of 38 s, 33 % went to the self-test, 67 % to other runs."),
             "{text}"
         );
         assert!(text.contains("\n    jepsen-tikv test --name bad\n"), "{text}");

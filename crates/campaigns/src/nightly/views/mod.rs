@@ -7,4 +7,5 @@ pub mod markdown;
 pub mod outputs;
 pub mod page;
 pub mod table;
+pub mod time_lines;
 pub mod triage_lines;

@@ -2,7 +2,7 @@
 
 use super::{
     card::{Card, cards},
-    markdown, page,
+    markdown, page, time_lines,
     triage_lines::Line,
 };
 use crate::{
@@ -55,8 +55,8 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
         _ => it.found.title.clone(),
     };
     page.text("known", &summary.known().map(name).collect::<Vec<_>>().join(", "));
-    page.text("time", &markdown::time_spent(summary));
-    page.text("rounds", &markdown::rounds_ran(summary).unwrap_or_default());
+    page.text("time", &time_lines::spent(summary));
+    page.text("rounds", &time_lines::rounds_ran(summary).unwrap_or_default());
     for (number, build) in summary.builds.iter().enumerate() {
         page.text(if number == 0 { "builds" } else { "" }, &build.to_string());
     }

@@ -16,7 +16,10 @@ use super::{
         past::{PastNight, RECENT_NIGHTS},
     },
     results::Results,
-    summary::{FORMAT, Impossible, Summary, VERSION, ending, found, times_shown, trend::Trend},
+    summary::{
+        FORMAT, Impossible, Summary, VERSION, ending, found, time_spent::TimeSpent, times_shown,
+        trend::Trend,
+    },
     trust,
 };
 use crate::{
@@ -54,6 +57,7 @@ pub fn summary(results: &Results) -> Summary {
         settings: header.settings.clone(),
         server_settings: header.server_settings.clone(),
         shard: header.shard,
+        time: TimeSpent::of(&rows, &journal.triaged),
         rows,
         // `add_bugs` and `add_earlier_nights` fill in the lists that are left empty here.
         findings: Vec::new(),

@@ -10,6 +10,7 @@
 pub mod found;
 pub mod history;
 mod migrate;
+pub mod time_spent;
 pub mod times_shown;
 pub mod trend;
 
@@ -36,6 +37,7 @@ use std::{
     path::Path,
 };
 use text::words::counted;
+use time_spent::TimeSpent;
 use times_shown::TimesShown;
 use trend::Trend;
 
@@ -109,6 +111,9 @@ pub struct Summary {
     pub missed_within_reach: Vec<Sometimes>,
     /// Runs that an interruption cut short.
     pub interrupted: Vec<String>,
+    /// Where the time of the rows and of triage went.
+    #[serde(skip_deserializing)]
+    pub time: TimeSpent,
     /// The last nights, oldest first, this one last.
     pub trend: Vec<Trend>,
     /// The number of times that each known issue was shown in the recent nights.
@@ -145,6 +150,7 @@ impl Summary {
         let mut summary: Self = serde_json::from_slice(&text).ok()?;
         take_secrets(&mut summary.settings).hide_in_record(&mut summary);
         migrate::complete_summary(&mut summary);
+        summary.time = TimeSpent::of(&summary.rows, &summary.triage);
         (summary.format == FORMAT && summary.version == VERSION).then_some(summary)
     }
 

@@ -16,6 +16,9 @@ pub struct Trend {
     pub outcome: RunOutcome,
     /// The number of regular test runs, without the self-test and reruns of failures or known bugs.
     pub runs: usize,
+    /// The most jobs that shared a machine, if there were several. They lower the other figures.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub jobs: Option<usize>,
     /// The median of the runs' throughput.
     pub ok_per_second: Option<f64>,
     /// The longest time without a successful operation that overlapped a fault.
@@ -53,6 +56,7 @@ impl Trend {
             began: began.into(),
             outcome,
             runs: regular.count(),
+            jobs: all.iter().filter_map(|row| row.jobs).max(),
             ok_per_second: median(with_operations.map(|run| run.ok_per_second).collect()),
             longest_gap_ms: measured.iter().map(|run| run.longest_gap_ms).max_by(f64::total_cmp),
             check_ms: median(measured.iter().map(|run| run.check_ms).collect()),

@@ -30,6 +30,9 @@ pub fn all(nights: &[&PastNight]) -> Html {
     html! {
         h2 { "Failover and recovery" }
         p.dim { "The solid line is the median, and the dashed one the worst time. Each night runs other tests, so these are trends and not a benchmark." }
+        @if trends.windows(2).any(|pair| pair[0].jobs != pair[1].jobs) {
+            p.dim { "These nights ran different numbers of clusters at once, which also changes their times." }
+        }
         div.two {
             (chart("Time to failover", &points(|it| it.failover_ms)))
             (chart("Time to full recovery", &points(|it| it.recovery_ms)))
