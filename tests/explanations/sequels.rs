@@ -55,6 +55,16 @@ fn an_event_long_before_a_failure_or_after_it_did_not_precede_it() {
 }
 
 #[test]
+fn only_an_event_between_the_write_and_the_wrong_read_is_its_cause() {
+    let cause = |snapshot_ms| explained(None, snapshot_ms)["cause"].clone();
+    let undecided = || json!({ "undecided": [] });
+    assert_eq!(
+        [1_000, 42_000, 45_500].map(cause),
+        [undecided(), json!({ "decided": "after-snapshot" }), undecided()]
+    );
+}
+
+#[test]
 fn one_read_after_one_event_names_no_component() {
     let failure = explained(Some("1"), 42_000);
     assert!(failure["component"].is_null(), "{failure}");

@@ -78,6 +78,9 @@ pub struct FindingReport {
     /// What the smallest episode does to the cluster.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub cluster_steps: BTreeSet<ClusterStep>,
+    /// Those of `cluster_steps` that ran during the write which a read then missed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub steps_during_write: BTreeSet<ClusterStep>,
     /// For administration, the episode as the lines of a shell script.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub commands: Vec<String>,
@@ -258,6 +261,7 @@ impl Finding {
         };
         FindingReport {
             cluster_steps: self.episode.steps.iter().filter_map(cluster_step).collect(),
+            steps_during_write: BTreeSet::new(),
             number: self.number,
             severity: violation.symptom.severity(),
             symptom: violation.symptom.name().into(),

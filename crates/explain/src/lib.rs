@@ -26,6 +26,7 @@ pub use case::{
 };
 pub use explanation::{
     Detail, DetailKind, Explanation, Happening, Marked, Part, Server, Step,
+    cause::{Cause, Mechanism},
     component::Component,
     protocol::{
         BrokenRule, Further, KeyRequests, ListedRequest, Protocol, Timestamp, Timestamps,
@@ -64,6 +65,9 @@ pub fn explain(case: &Case<'_>) -> Vec<Explanation> {
 fn complete(case: &Case<'_>, it: &mut Explanation) {
     if it.plain_name.is_empty() {
         it.plain_name = it.title().unwrap_or_else(|| it.name.replace('-', " "));
+    }
+    if it.severity == findings::Severity::WrongData {
+        it.cause.get_or_insert(Cause::UNKNOWN);
     }
     // The older value may have been written long before the rest of the example.
     let recent = it.example.iter().skip((it.example.len() > 2).into()).map(|it| it.invoke_ns);

@@ -6,6 +6,7 @@
 
 use super::Attempt;
 use checker::Validity;
+use explain::Trigger;
 use findings::{BugId, Failure, Finding, Kind, Leeway, Severity, Standing, standing};
 use judge::Verdict;
 use plan::Plan;
@@ -32,6 +33,9 @@ pub(crate) struct Focus {
     /// True if any anomaly of transactions counts as this failure ([`Leeway::AnyAnomaly`]).
     #[serde(default)]
     is_any_anomaly: bool,
+    /// The trigger of its decided cause. A failure whose cause has another is a different bug.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    trigger: Option<Trigger>,
 }
 
 /// The bug to which a finding must be attributed to count as this failure. A known bug can have the
@@ -58,15 +62,18 @@ impl Sought {
     pub fn named(run: &Verdict, identity: &BugId) -> Option<Self> {
         let has_identity = |finding: &&Finding| BugId::of(finding) == *identity;
         let own: Vec<_> = run.findings.iter().filter(has_identity).cloned().collect();
+        let first = own.first()?;
+        let trigger = trigger_of(first, run).filter(|_| first.bug_name().is_none());
         // One bug often causes several anomalies in a history, and any of them may show next time.
         // So if these findings are part of the run's main failure, seek that failure.
-        if !own.is_empty()
-            && let Some(main) = Self::of(run)
-            && own.iter().all(|finding| finding.check == judge::OPERATIONS && main.is(finding))
-        {
-            return Some(main);
-        }
-        Self::among(run, &own)
+        let mut related = run.findings.clone();
+        related.retain(|finding| !has_other_trigger(finding, run, trigger));
+        let main = Self::among(run, &related).filter(|main| {
+            own.iter().all(|finding| finding.check == judge::OPERATIONS && main.is(finding))
+        });
+        let mut sought = main.or_else(|| Self::among(run, &own))?;
+        sought.focus.trigger = trigger;
+        Some(sought)
     }
 
     /// Returns the failure that `findings` show. They are some or all of the findings of `run`.
@@ -132,7 +139,9 @@ impl Sought {
     }
 
     pub fn is_shown_by(&self, attempt: &Attempt) -> bool {
-        attempt.findings().iter().any(|finding| self.is(finding))
+        let Ok(run) = &attempt.judged else { return false };
+        let mut alike = run.findings.iter().filter(|finding| self.is(finding));
+        alike.any(|finding| !has_other_trigger(finding, run, self.focus.trigger))
     }
 
     /// Returns `Invalid` if an attempt reproduced the failure, and `Valid` if it ran to its end
@@ -150,6 +159,16 @@ impl Sought {
             _ => Validity::Unknown,
         }
     }
+}
+
+/// Returns the trigger of a finding's cause, if that is decided.
+fn trigger_of(finding: &Finding, run: &Verdict) -> Option<Trigger> {
+    run.cause_of(finding)?.decided()?.trigger()
+}
+
+/// Returns true if both triggers are known, and differ.
+fn has_other_trigger(finding: &Finding, run: &Verdict, trigger: Option<Trigger>) -> bool {
+    trigger.is_some_and(|sought| trigger_of(finding, run).is_some_and(|own| own != sought))
 }
 
 /// Returns true if a finding can be detected without the checks that follow the workload.

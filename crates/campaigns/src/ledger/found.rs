@@ -2,10 +2,10 @@
 //!
 //! A bug is *excused* if it does not fail the run: it is in the tester's registry of known bugs, or
 //! the user has *declared* it as a known issue. An *episode* is a short generated test case within
-//! a run.
+//! a run. Wrong data has a *cause*, which is decided if the run leaves only one mechanism for it.
 
-use super::Warning;
-use explain::bug::Lead;
+use super::{Warning, crash_title};
+use explain::{Cause, Explanation, Mechanism, bug::Lead};
 use findings::{
     BugId, Finding, Kind, Leeway, Severity, Standing, Subject, migrate::IdentityForm, standing,
 };
@@ -69,6 +69,16 @@ impl Found {
         self.covers.as_ref().unwrap_or(&self.identity)
     }
 
+    /// Returns how its wrong data came about. Known bugs and other failures have no such cause.
+    pub(crate) fn cause(&self) -> Option<&Cause> {
+        self.lead.as_ref()?.cause.as_ref()
+    }
+
+    /// Returns its cause, if that is decided.
+    pub(crate) fn mechanism(&self) -> Option<Mechanism> {
+        self.cause()?.decided()
+    }
+
     /// Returns true if a campaign lists both as one bug. An excused failure is listed separately.
     pub(crate) fn is_same_bug(&self, other: &Self) -> bool {
         self.identity == other.identity && self.known == other.known
@@ -117,22 +127,43 @@ impl Found {
         run: &RunDirectory,
         plan: Option<&Plan>,
     ) -> Vec<Self> {
+        let command = |finding| plan.map_or_default(|plan| replay(finding, run, plan));
         let mut all: Vec<Self> = Vec::new();
         for finding in independent(findings).into_iter().filter(|finding| !Warning::is_one(finding))
         {
-            let command = plan.map_or_default(|plan| replay(finding, run, plan));
-            let found = Self { command, ..Self::of(finding, judged) };
-            if !all.iter().any(|listed| listed.is_same_bug(&found)) {
+            let found = Self { command: command(finding), ..Self::of(finding, judged) };
+            if !all.iter().any(|listed| listed.stands_for(&found)) {
                 all.push(found);
             }
         }
+        for explanation in judged.explained().iter() {
+            let anomalies = findings::bugs(findings).filter(|finding| {
+                let is_unnamed = finding.bug_name().is_none() && finding.kind != Kind::Episode;
+                is_unnamed && explanation.findings.contains(&finding.identity)
+            });
+            if let Some(finding) = anomalies.min_by_key(|finding| finding.kind) {
+                let found = Self::explained(finding, judged, Some(explanation));
+                add_if_of_other_cause(&mut all, Self { command: command(finding), ..found });
+            }
+        }
+        all.sort_by_key(|found| found.severity);
         all
+    }
+
+    /// Returns true if another failure of its run adds no bug.
+    fn stands_for(&self, other: &Self) -> bool {
+        match (self.mechanism(), other.mechanism()) {
+            (Some(own), Some(others)) if !self.known && !other.known => own == others,
+            _ => self.is_same_bug(other),
+        }
     }
 
     /// Describes a finding, with its explanation from `judged` if there is one.
     pub(crate) fn of(finding: &Finding, judged: &Verdict) -> Self {
-        let explanation = judged.explanation_of(finding);
-        let explanation = explanation.as_ref();
+        Self::explained(finding, judged, judged.explanation_of(finding).as_ref())
+    }
+
+    fn explained(finding: &Finding, judged: &Verdict, explanation: Option<&Explanation>) -> Self {
         // One explanation can cover several transaction anomalies. Unless it has a title, its name
         // describes only the first, and must not be used for the others.
         let naming = explanation.filter(|explanation| {
@@ -140,17 +171,26 @@ impl Found {
                 explanation.findings.len() == 1 && finding.check != judge::OPERATIONS;
             explanation.title().is_some() || is_about_this_alone
         });
-        let title = finding.bug_name().or(naming.map(|explanation| &*explanation.plain_name));
+        let of_crash = crash_title::of(finding);
+        let title = finding.bug_name().or(of_crash.as_deref());
+        let title = title.or(naming.map(|explanation| &*explanation.plain_name));
         let is_declared =
             finding.known.as_ref().is_some_and(|name| findings::known::named(name).is_none());
         let end_ns = judged.workload.ended_ns.unwrap_or_default();
         let conclusion = explanation.map(|explanation| explanation.conclusion.clone());
+        let mut lead = explanation.map(Lead::of).or_else(|| lead_of_episode(finding, judged));
+        // The name of a bug in the registry says more than a mechanism.
+        if let Some(lead) = &mut lead
+            && BugId::undeclared(finding) != BugId::symptom(finding)
+        {
+            lead.cause = None;
+        }
         Self {
             identity: BugId::of(finding),
             identity_form: IdentityForm::default(),
             title: title.unwrap_or(&finding.name).into(),
             example: example_lines(finding, judged, explanation),
-            lead: explanation.map(Lead::of).or_else(|| lead_of_episode(finding, judged)),
+            lead,
             what: explanation.map(|explanation| explanation.standalone().to_owned()),
             why: conclusion.filter(|conclusion| !conclusion.is_empty()),
             reason: match explanation {
@@ -168,6 +208,23 @@ impl Found {
     }
 }
 
+/// Lists an anomaly if its cause shows that it is not a symptom of a listed one.
+fn add_if_of_other_cause(all: &mut Vec<Found>, anomaly: Found) {
+    let Some(cause) = anomaly.cause().filter(|cause| **cause != Cause::UNKNOWN) else { return };
+    let unexcused = all.iter_mut().filter(|listed| !listed.known);
+    for listed in unexcused.filter_map(|listed| listed.lead.as_mut()?.cause.as_mut()) {
+        let is_only_evidence = *listed == Cause::UNKNOWN && cause.decided().is_some();
+        if is_only_evidence || listed.excludes(cause) {
+            continue;
+        }
+        if cause.decided().is_some() {
+            listed.clone_from(cause);
+        }
+        return;
+    }
+    all.push(anomaly);
+}
+
 /// Returns the lead for an episode's finding. A crash in an episode is also reported for the whole
 /// run, and that explanation supplies the component if the episode's lacks it.
 fn lead_of_episode(finding: &Finding, judged: &Verdict) -> Option<Lead> {
@@ -175,6 +232,7 @@ fn lead_of_episode(finding: &Finding, judged: &Verdict) -> Option<Lead> {
     let explanation_of =
         |identity: &str| explained.iter().find(|own| own.findings.contains(identity));
     let mut lead = Lead::of(explanation_of(&finding.identity)?);
+    lead.cause = judged.cause_of(finding);
     if let Some(signature) = finding.detail()
         && let Some(crash) = explanation_of(&format!("{}/{signature}", Kind::Crash.id()))
     {
@@ -186,7 +244,7 @@ fn lead_of_episode(finding: &Finding, judged: &Verdict) -> Option<Lead> {
 fn example_lines(
     finding: &Finding,
     judged: &Verdict,
-    explanation: Option<&explain::Explanation>,
+    explanation: Option<&Explanation>,
 ) -> Vec<String> {
     let form = report::Form { width: 100, colour: false };
     let mut episodes = judged.reports.interleavings.iter().flat_map(|search| &search.findings);
@@ -203,7 +261,7 @@ fn example_lines(
     lines
 }
 
-/// Returns the findings that count as separate bugs, the worst first.
+/// Returns the findings that count as separate bugs whatever their causes, the worst first.
 ///
 /// Each episode, crash and known bug counts. Other anomalies in one history usually share a cause,
 /// so only the worst counts; diverged replicas rank high because they explain wrong reads. If no
@@ -248,4 +306,46 @@ fn replay(finding: &Finding, run: &RunDirectory, plan: &Plan) -> String {
         _ => format!("{} --times 10", plan.named_again(run.path())),
     };
     format!("jepsen-tikv replay {words}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use Mechanism::{AfterMerge, AfterSnapshot, WriteDuringSplit};
+
+    /// Returns the causes of the bugs of a run with diverged replicas and an older value.
+    fn causes(of_replicas: &Cause, of_read: &Cause) -> Vec<Cause> {
+        let mut judged = Verdict::of_nothing("");
+        judged.findings.clear();
+        for (kind, cause) in [(Kind::ReplicaDivergence, of_replicas), (Kind::OldValue, of_read)] {
+            judged.findings.push(Finding::new(kind, "", ""));
+            judged.explanations.push(Explanation {
+                findings: [kind.id()].into(),
+                cause: Some(cause.clone()),
+                ..Explanation::default()
+            });
+        }
+        let all = Found::all(&judged.findings, &judged, &RunDirectory::at("run".into()), None);
+        all.iter().filter_map(Found::cause).cloned().collect()
+    }
+
+    #[test]
+    fn a_second_anomaly_is_a_second_bug_only_if_its_cause_says_so() {
+        let snapshot = &Cause::Decided(AfterSnapshot);
+        let split = &Cause::Decided(WriteDuringSplit);
+        let either = &Cause::Undecided([AfterSnapshot, AfterMerge].into());
+        let unknown = &Cause::UNKNOWN;
+        for (of_replicas, of_read, expected) in [
+            (snapshot, split, vec![snapshot, split]),
+            (split, either, vec![split, either]),
+            (unknown, split, vec![unknown, split]),
+            (snapshot, snapshot, vec![snapshot]),
+            (snapshot, either, vec![snapshot]),
+            (either, snapshot, vec![snapshot]),
+            (snapshot, unknown, vec![snapshot]),
+            (unknown, either, vec![unknown]),
+        ] {
+            assert_eq!(Vec::from_iter(&causes(of_replicas, of_read)), expected);
+        }
+    }
 }

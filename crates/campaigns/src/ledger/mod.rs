@@ -6,6 +6,7 @@
 //! The summaries, the JUnit file and the files of shards only show or store these.
 
 pub(crate) mod builds;
+mod crash_title;
 mod doubt;
 mod effort;
 mod found;

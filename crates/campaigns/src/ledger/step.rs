@@ -36,6 +36,9 @@ pub enum Role {
     Triage {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         issue: Option<String>,
+        /// The key of the triaged bug. Earlier releases stored none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<Box<str>>,
     },
     /// The reproducer of a known issue.
     KnownIssue {
@@ -88,11 +91,19 @@ impl Step {
         }
     }
 
+    /// Returns the key of the bug whose triage it is part of.
+    pub(crate) fn triaged_key(&self) -> Option<&str> {
+        match &self.role {
+            Role::Triage { key, .. } => key.as_deref(),
+            _ => None,
+        }
+    }
+
     /// Returns the known bug or issue that it was started to show.
     pub(crate) fn reproduces(&self) -> Option<&str> {
         match &self.role {
             Role::Fix { bug: name } | Role::KnownIssue { name } => Some(name),
-            Role::EarlierFailure { issue } | Role::Triage { issue } => issue.as_deref(),
+            Role::EarlierFailure { issue } | Role::Triage { issue, .. } => issue.as_deref(),
             _ => None,
         }
     }

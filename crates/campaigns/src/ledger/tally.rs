@@ -101,11 +101,15 @@ fn counts<K: Ord>(records: &[Record], key: impl Fn(&Record) -> Option<K>) -> BTr
 fn bugs(records: &[Record]) -> Vec<Bug> {
     let mut all = BTreeMap::new();
     for record in records {
-        for found in &record.findings {
+        for (place, found) in record.findings.iter().enumerate() {
             let after = record.ended_after().saturating_sub(found.before_end);
             let first = || Bug { found: found.clone(), runs: Vec::new(), after };
             let bug = all.entry((&found.identity, found.known)).or_insert_with(first);
             bug.after = bug.after.min(after);
+            // One run can show a symptom twice, with different causes.
+            if record.findings[..place].iter().any(|earlier| earlier.is_same_bug(found)) {
+                continue;
+            }
             bug.runs.push(record.label.clone());
             if found.severity < bug.found.severity {
                 bug.found = found.clone();

@@ -138,6 +138,7 @@ impl Explained {
         let reads = pages.filter_map(read).flatten();
         let has_restart = entries().any(|entry| entry.step.fault == Some(Fault::RestartStore));
         FindingReport {
+            steps_during_write: [].into(),
             cluster_steps: has_restart.then_some(ClusterStep::Restart).into_iter().collect(),
             number: 0,
             severity,

@@ -1,7 +1,7 @@
 //! A sequence that failed: how the search compares it with others, and what the history keeps of it.
 
 use super::{
-    Sequence, Step, Trace, Verb,
+    Call, Response, Sequence, Step, Trace, Verb,
     check::{Symptom, Violation, crash, violations},
     known,
     model::Model,
@@ -72,14 +72,9 @@ impl RawFinding {
 
     fn report_of(&self, model: &Model<'_>, violation: &Violation) -> FindingReport {
         let (symptom, guarantee) = violation.symptom.words();
-        let cluster_step = |step: &Step| match step.verb {
-            Verb::Restart => Some(ClusterStep::Restart),
-            Verb::Merge => Some(ClusterStep::Merge),
-            Verb::Split => Some(ClusterStep::Split),
-            _ => None,
-        };
         FindingReport {
-            cluster_steps: self.sequence.steps.iter().filter_map(cluster_step).collect(),
+            cluster_steps: self.trace.calls.iter().filter_map(cluster_step).collect(),
+            steps_during_write: steps_during_write(model, violation).unwrap_or_default(),
             commands: Vec::new(),
             number: self.number,
             severity: violation.symptom.severity(),
@@ -99,6 +94,28 @@ impl RawFinding {
             records: BTreeMap::new(),
         }
     }
+}
+
+/// Returns what a call did to the cluster, unless it had nothing to do.
+fn cluster_step(call: &Call) -> Option<ClusterStep> {
+    match call.verb {
+        _ if call.response == Response::Idle => None,
+        Verb::Restart => Some(ClusterStep::Restart),
+        Verb::Merge => Some(ClusterStep::Merge),
+        Verb::Split => Some(ClusterStep::Split),
+        _ => None,
+    }
+}
+
+/// Returns the changes of the cluster that overlapped the write which a violation has missed.
+fn steps_during_write(model: &Model<'_>, violation: &Violation) -> Option<BTreeSet<ClusterStep>> {
+    if !matches!(violation.symptom, Symptom::OldValue | Symptom::MissingValue) {
+        return None;
+    }
+    let calls = &model.trace.calls;
+    let (key, _) = violation.key?;
+    let write = model.visible(&calls[violation.call?], key)[0].write?;
+    Some(calls.iter().filter(|call| call.overlaps(write)).filter_map(cluster_step).collect())
 }
 
 /// Blames a library that hung or crashed, or whose wrong result came with an injected error. The

@@ -38,6 +38,7 @@ fn settings(setup: &Setup) -> String {
 }
 
 /// Returns a row for each step and for each call during one, with a mark on that of one call.
+/// A step that had nothing to do is left out, unless other calls ran during it.
 pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) -> Vec<SequenceRow> {
     let mut rows = Vec::new();
     for (at, client) in (0..sequence.steps.len()).flat_map(|at| [(at, 0), (at, 1), (at, 2)]) {
@@ -46,6 +47,10 @@ pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) ->
         let marked = marked.map(|it| &trace.calls[it]).filter(is_own);
         let Some(shown) = marked.or(calls.last().copied()) else { continue };
         let (step, mut row) = (shown.arguments(sequence), SequenceRow::default());
+        let was_idle = calls.iter().all(|call| call.response == Response::Idle);
+        if was_idle && marked.is_none() && step.during.is_none() {
+            continue;
+        }
         let (request, response) = (request(step, &calls), response(shown, step));
         if step.verb.is_read() || step.verb.is_write() {
             let is_part = step.verb.is_read() && shown.keys != step.keys();

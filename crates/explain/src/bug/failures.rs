@@ -1,8 +1,11 @@
 //! What the failed runs of one bug have in common. It keeps counts, so it does not grow with them.
 
-use crate::{Component, Explanation, Trigger};
+use crate::{Cause, Component, Explanation, Trigger};
 use serde::{Deserialize, Serialize};
-use std::{cmp::Reverse, collections::BTreeMap};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 use text::words::{counted, listed};
 
 /// The part of one run's explanation that is compared with other runs.
@@ -19,6 +22,9 @@ pub struct Lead {
     pub component: Option<Component>,
     /// As in [`Explanation`].
     pub preceded_by: Vec<Trigger>,
+    /// As in [`Explanation`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
 }
 
 /// The leads of several runs.
@@ -30,6 +36,9 @@ pub struct Failures {
     blamed: BTreeMap<Trigger, u32>,
     preceded: BTreeMap<Trigger, u32>,
     components: BTreeMap<Component, u32>,
+    /// The triggers of their decided causes.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    caused: BTreeMap<Trigger, u32>,
 }
 
 impl Lead {
@@ -41,6 +50,7 @@ impl Lead {
             blamed: explanation.trigger().and_then(|event| Trigger::of(event.kind)),
             component: explanation.component,
             preceded_by: explanation.preceded_by.clone(),
+            cause: explanation.cause.clone(),
         }
     }
 
@@ -58,8 +68,21 @@ impl Failures {
         self.runs = self.runs.saturating_add(1);
         self.with_store = self.with_store.saturating_add(lead.store.is_some().into());
         count(&mut self.blamed, lead.blamed);
-        count(&mut self.preceded, lead.preceded_by.iter().copied());
+        let of_cause = lead.cause.as_ref().and_then(|cause| cause.decided()?.trigger());
+        let preceded: BTreeSet<_> = lead.preceded_by.iter().copied().chain(of_cause).collect();
+        count(&mut self.preceded, preceded);
         count(&mut self.components, lead.component);
+        count(&mut self.caused, of_cause);
+    }
+
+    /// Counts the runs of another record of the same bug.
+    pub fn merge(&mut self, other: &Self) {
+        self.runs = self.runs.saturating_add(other.runs);
+        self.with_store = self.with_store.saturating_add(other.with_store);
+        add_counts(&mut self.blamed, &other.blamed);
+        add_counts(&mut self.preceded, &other.preceded);
+        add_counts(&mut self.components, &other.components);
+        add_counts(&mut self.caused, &other.caused);
     }
 
     /// Returns the runs that were added since it was `earlier`.
@@ -71,6 +94,7 @@ impl Failures {
             blamed: difference(&self.blamed, &earlier.blamed),
             preceded: difference(&self.preceded, &earlier.preceded),
             components: difference(&self.components, &earlier.components),
+            caused: difference(&self.caused, &earlier.caused),
         }
     }
 
@@ -93,6 +117,14 @@ impl Failures {
     pub(super) fn mostly_blame(&self, trigger: Trigger) -> bool {
         let times = self.times_blamed(trigger);
         times > 1 && is_most(times, self.runs)
+    }
+
+    /// Returns the trigger of the cause that several runs, and most of all, have decided. One run
+    /// can meet an event by chance.
+    pub(super) fn trigger_of_cause(&self) -> Option<Trigger> {
+        let is_common = |times: u32| times > 1 && is_most(times, self.runs);
+        let common = self.caused.iter().find(|(_, times)| is_common(**times));
+        common.map(|(trigger, _)| *trigger)
     }
 
     pub(super) fn all_name_a_store(&self) -> bool {
@@ -135,6 +167,13 @@ fn count<T: Ord>(counts: &mut BTreeMap<T, u32>, items: impl IntoIterator<Item = 
     for item in items {
         let times = counts.entry(item).or_default();
         *times = times.saturating_add(1);
+    }
+}
+
+fn add_counts<T: Ord + Copy>(counts: &mut BTreeMap<T, u32>, others: &BTreeMap<T, u32>) {
+    for (item, more) in others {
+        let times = counts.entry(*item).or_default();
+        *times = times.saturating_add(*more);
     }
 }
 

@@ -65,7 +65,7 @@ impl Shrunk {
     }
 
     /// Returns the event of its faults, if it needs them and they have only one.
-    fn only_aim(&self) -> Option<Trigger> {
+    pub fn only_aim(&self) -> Option<Trigger> {
         if self.needs_faults() && self.aims.len() == 1 { self.aims.first().copied() } else { None }
     }
 }
@@ -113,12 +113,20 @@ impl Evidence<'_> {
                 matches!(aim, Trigger::Restart | Trigger::Pause) && !self.is_seen(aim);
             return self.shared.first().copied().take_if(|_| is_indirect).or(Some(aim));
         }
+        if let Some(trigger) = self.trigger_of_cause() {
+            return Some(trigger);
+        }
         let first = *self.shared.first()?;
         let is_alone = self.shrunk.is_some_and(Shrunk::needs_faults) && !self.has_rival(first);
         let is_rare = first == Trigger::Restart
             && self.failures.runs >= RESTARTS_MIN
             && self.failures.all_name_a_store();
         (is_alone || is_rare || self.failures.mostly_blame(first)).then_some(first)
+    }
+
+    /// Returns the trigger of the failures' common cause, unless the reproducer lacks it.
+    fn trigger_of_cause(&self) -> Option<Trigger> {
+        self.failures.trigger_of_cause().filter(|trigger| self.shared.contains(trigger))
     }
 
     /// Returns true if failures are seen to follow the event.
@@ -137,7 +145,9 @@ impl Evidence<'_> {
             && let Some(component) = trigger.component()
         {
             let is_direct = self.is_seen(trigger) || component == Component::SplitsAndMerges;
-            let is_clear = is_direct && !self.has_rival(trigger);
+            // A decided cause has already cleared the rivals.
+            let is_clear =
+                (is_direct && !self.has_rival(trigger)) || self.trigger_of_cause() == Some(trigger);
             return (is_clear || self.failures.component() == Some(component)).then_some(component);
         }
         let Some(shrunk) = self.shrunk else { return self.failures.component() };
@@ -162,7 +172,12 @@ impl Evidence<'_> {
         {
             let with = passed.iter().filter(|aims| aims.contains(&trigger)).count();
             let all = counted(passed.len(), "passing run");
-            grounds.push(format!("{with} of {all} had a fault that causes {trigger}"));
+            let meaning = if 2 * with < passed.len() {
+                "which supports this"
+            } else {
+                "so that alone is not enough"
+            };
+            grounds.push(format!("{with} of {all} had a fault that causes {trigger}, {meaning}"));
         }
         match self.shrunk {
             Some(shrunk) if shrunk.faults == 0 && trigger.is_some() => {

@@ -37,7 +37,7 @@ fn the_restart_that_all_failures_share_is_the_trigger_with_its_counts() {
     assert_eq!(
         diagnosis.trigger_sentence(),
         "a restart: 3 of 3 failures followed a restart on the suspected store; \
-         1 of 2 passing runs had a fault that causes a restart"
+         1 of 2 passing runs had a fault that causes a restart, so that alone is not enough"
     );
     assert_eq!(answer(&leads[..2], None), (None, None));
 }
@@ -67,6 +67,20 @@ fn an_event_that_the_reproducer_lacks_is_never_blamed() {
     assert_eq!(diagnosis.component, None);
     calm.lead = Some(Lead { component: Some(Component::Transactions), ..lead(&[]) });
     assert_eq!(answer(&leads, Some(&calm)), (None, Some(Component::Transactions)));
+}
+
+#[test]
+fn a_cause_that_several_failures_share_names_the_trigger_and_the_component_despite_churn() {
+    use crate::{Cause, Mechanism};
+    let cause = Some(Cause::Decided(Mechanism::WriteDuringSplit));
+    let leads = vec![Lead { cause, ..lead(&[Snapshot, Split]) }; 2];
+    assert_eq!(answer(&leads, None), (Some(Split), Some(Component::SplitsAndMerges)));
+    assert_eq!(answer(&leads[..1], None), (None, None), "one run may be chance");
+    assert_eq!(answer(&leads, Some(&reproducer(&[], &[]))), (None, None));
+
+    let mut merged = failures(&leads[..1]);
+    merged.merge(&failures(&leads[1..]));
+    assert_eq!(merged, failures(&leads));
 }
 
 #[test]

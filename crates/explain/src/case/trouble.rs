@@ -1,6 +1,6 @@
 //! A finding of any check but that of the operations, with the evidence that its check collected.
 
-use crate::{Component, Detail, Step, Trigger, timeline::Repetition};
+use crate::{Cause, Component, Detail, Step, Trigger, timeline::Repetition};
 use findings::Finding;
 use histories::{fault::ExitDiagnosis, jsonl::Text};
 
@@ -21,6 +21,8 @@ pub struct Trouble<'a> {
     pub component: Option<Component>,
     /// The events that it followed, if its check knows them better than the timeline does.
     pub preceded_by: Vec<Trigger>,
+    /// How its wrong data came about, if its check knows that.
+    pub cause: Option<Cause>,
     /// The evidence from which its cause is deduced.
     pub evidence: Evidence<'a>,
 }

@@ -6,3 +6,4 @@ pub(crate) mod blame;
 pub(crate) mod circumstance;
 pub(crate) mod conclusion;
 pub(crate) mod contrast;
+pub(crate) mod missed_writes;

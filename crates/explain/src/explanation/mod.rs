@@ -1,11 +1,12 @@
 //! The account of one failure, as `verdict.json` stores it in `explanations`.
 
+pub(crate) mod cause;
 pub(crate) mod component;
 pub(crate) mod protocol;
 pub(crate) mod trigger;
 
 use crate::{
-    Component, Trigger,
+    Cause, Component, Trigger,
     timeline::{Event, Kind, LogRef, RegionChange, Repetition, Responder, Role},
 };
 use findings::Severity;
@@ -86,6 +87,9 @@ pub struct Explanation {
     /// What the suspected replica went through shortly before the failure, the likeliest trigger
     /// first.
     pub preceded_by: Vec<Trigger>,
+    /// How wrong data came about. `None` for other failures, and from earlier releases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
     /// The indexes of the faults that the evidence involves.
     pub faults: BTreeSet<u64>,
     /// The kinds of operation that it involves.
@@ -130,6 +134,7 @@ impl Default for Explanation {
             suspects: Vec::new(),
             component: None,
             preceded_by: Vec::new(),
+            cause: None,
             faults: BTreeSet::new(),
             operations: BTreeSet::new(),
             gaps: Vec::new(),

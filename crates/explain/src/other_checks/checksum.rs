@@ -5,8 +5,8 @@
 
 use super::copies::{Copies, shown};
 use crate::{
-    Exit, Explanation,
-    causes::{blame, conclusion::dated},
+    Cause, Exit, Explanation,
+    causes::{blame, conclusion::dated, missed_writes::suspects_of_copy},
     evidence,
     scene::Scene,
     timeline::{Checksum, Event, Kind, Role, Timeline},
@@ -47,8 +47,11 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let Some((store, reason)) = blamed else {
         let crashed = exit.store.into_iter().chain(exit.others.iter().copied());
         let suspects: BTreeSet<u64> = crashed.chain(leader).collect();
-        let events = suspects.iter().flat_map(|it| unchecked(timeline, *it, to.region, crashed_ns));
-        let events = events.collect();
+        let of_store = |store: &u64| unchecked(timeline, *store, to.region, crashed_ns);
+        let by_store: Vec<Vec<&Event>> = suspects.iter().map(of_store).collect();
+        let mechanisms = by_store.iter().flat_map(|events| suspects_of_copy(events)).collect();
+        to.cause = Some(Cause::among(mechanisms, false));
+        let events = by_store.concat();
         let leader = leader.map_or_default(|it| format!(", store-{it},"));
         let reason = format!(
             "no third replica's result shows whether the leader{leader} or a follower is wrong"
@@ -58,6 +61,7 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     };
     let events = unchecked(timeline, store, to.region, crashed_ns);
     to.since_ns = Some(events.iter().map(|event| event.at_ns).fold(crashed_ns, u64::min));
+    to.cause = Some(Cause::among(suspects_of_copy(&events), true));
     let trigger = last_own_rewrite(&events);
     let cause = trigger.map(|event| {
         format!("; it {}, and no check of these keys passed there afterwards", dated(event))
@@ -164,11 +168,17 @@ impl Outlier {
 /// What a store went through before a time, back to the last check of a region's keys that it
 /// passed. The keys are followed through splits and merges.
 fn unchecked(timeline: &Timeline, store: u64, region: Option<u64>, until_ns: u64) -> Vec<&Event> {
+    // A leader agrees with its own checksum, so its pass proves nothing if a follower disagreed.
+    let is_disputed = |pass: &Checksum| {
+        let mut failures = timeline.checksums().iter().filter(|other| other.mismatch.is_some());
+        failures.any(|failure| (failure.region, failure.index) == (pass.region, pass.index))
+    };
     let has_passed = |region: u64, since_ns: u64, until_ns: u64| {
         timeline.checksums().iter().any(|it| {
             (it.store, it.region) == (store, region)
                 && it.mismatch.is_none()
                 && (since_ns..until_ns).contains(&it.at_ns)
+                && !is_disputed(it)
         })
     };
     // Each region that held some of the keys, and until when it did.

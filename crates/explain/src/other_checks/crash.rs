@@ -14,6 +14,9 @@ use histories::fault::ExitKind;
 const TRIGGER_NS: u64 = 3 * SECOND_NS;
 /// A server that has run for longer did not crash while it started.
 const STARTUP_NS: u64 = 10 * SECOND_NS;
+/// The changes that every replica of a region applies from its log.
+const APPLIED_BY_ALL: [Kind; 5] =
+    [Kind::Split, Kind::Merged, Kind::MergeRolledBack, Kind::MembershipChanged, Kind::Promoted];
 
 pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let (timeline, store) = (scene.case.timeline, exit.store);
@@ -31,17 +34,21 @@ pub(crate) fn add(scene: &Scene<'_>, to: &mut Explanation, exit: &Exit<'_>) {
     let of_region = |it: &Event| to.region.is_some() && it.region == to.region;
     let is_recent =
         |it: &&Event| of_region(it) && it.kind != Kind::Operator && is_within(it, TRIGGER_NS);
+    let of_any_store = || begun.iter().rev().filter(|it| it.store.is_some()).filter(is_recent);
     // A replica that crashes while it applies a change never logs that, but the others do.
-    let of_others = begun.iter().rev().filter(|it| it.store.is_some()).find(is_recent);
-    let of_replica = life().find(is_recent).or(of_others);
+    let unlogged = of_any_store().find(|event| APPLIED_BY_ALL.contains(&event.kind));
     let is_restart = exit.diagnosis.kind == ExitKind::FailedRestart;
     let start = own().find(|it| it.kind == Kind::Restarted);
-    let trigger = of_replica.or(start.filter(|it| is_restart || is_within(it, STARTUP_NS)));
+    let recent_start = start.filter(|it| is_restart || is_within(it, STARTUP_NS));
+    let trigger = life().find(is_recent).or(unlogged).or(recent_start).or(of_any_store().next());
+    // What a store has recovered depends on how it ended.
+    let kill = own().find(|event| event.kind == Kind::Killed);
+    let cited = recent_start.into_iter().flat_map(|start| kill.into_iter().chain([start]));
     let events = evidence::during(scene, span, |it| match it.region {
         None => it.kind != Kind::Crashed || it.store != store,
         Some(_) => of_region(it) || to.region.is_none() && it.store == store,
     });
-    evidence::list(to, trigger, Vec::new(), events);
+    evidence::list(to, trigger, cited.collect(), events);
     to.faults = faults;
     (to.at_ns, to.since_ns) = (Some(crashed_ns), Some(trigger.map_or(crashed_ns, |it| it.at_ns)));
 

@@ -12,6 +12,7 @@ use crate::{
         circumstance::{Fact, REWRITES, Side},
         conclusion::dated,
         contrast::Tally,
+        missed_writes::{self, MissedWrite},
     },
     evidence,
     scene::{Request, Scene, Sighting, spread},
@@ -144,6 +145,11 @@ fn of_keys<'a>(
         to.also.extend(checksum::other_outlier(case.timeline, first.store, &example.wrong));
     }
     let sighting = |it: &Copies<'a>, store| read_at(end_ns, it, store);
+    let wrong_reads =
+        all.iter().filter_map(|copies| Some(sighting(copies, *copies.wrong.first()?)));
+    let missed = wrong_reads.take(missed_writes::EXAMINED_MAX);
+    let missed = missed.map(|read| MissedWrite::of(scene, read));
+    to.cause = Some(missed_writes::cause(scene, missed.collect()));
     if let [store] = example.wrong[..] {
         let wrong = all.iter().filter_map(|it| Some(sighting(it, *it.wrong.first()?)));
         let wrong = Tally::of(scene, wrong).among(comparison.differing_keys as usize);

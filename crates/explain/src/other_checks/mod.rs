@@ -96,6 +96,7 @@ fn of_finding(scene: &Scene<'_>, finding: &Finding) -> Explanation {
         details: Vec::new(),
         component: None,
         preceded_by: Vec::new(),
+        cause: None,
         evidence: Evidence::None,
     };
     of_trouble(scene, &trouble)
@@ -115,6 +116,7 @@ fn of_trouble(scene: &Scene<'_>, trouble: &Trouble<'_>) -> Explanation {
         details: trouble.details.clone(),
         component: trouble.component,
         preceded_by: trouble.preceded_by.clone(),
+        cause: trouble.cause.clone(),
         ..Explanation::default()
     };
     match &trouble.evidence {

@@ -5,11 +5,12 @@ mod loss;
 mod naming;
 
 use crate::{
-    Explanation, attribution,
+    Cause, Explanation, attribution,
     causes::{
         blame,
         circumstance::{Circumstance, Circumstances, Fact, Side, Weight},
         contrast::{Difference, Tally},
+        missed_writes::{self, MissedWrite},
     },
     evidence,
     scene::{Scene, Sighting, spread},
@@ -268,6 +269,14 @@ impl<'a> Group<'a> {
             .unwrap_or(Symptom::LostWrite)
     }
 
+    fn cause(&self, scene: &Scene<'a>) -> Cause {
+        let all = self.incidents.iter().map(|(_, incident)| incident);
+        let older: Vec<_> = all.filter(|incident| incident.shape() == Symptom::Old).collect();
+        let sample = spread(&older, missed_writes::EXAMINED_MAX);
+        let missed = sample.map(|incident| MissedWrite::of(scene, incident.sighting(scene)));
+        missed_writes::cause(scene, missed.collect())
+    }
+
     fn explained(&self, scene: &Scene<'a>, correct: &Tally) -> Explanation {
         // A replica that lacked a write is blamed alike, whether or not another one has kept it.
         let lacked = Names::of(&self.incidents, self.older_states());
@@ -305,6 +314,7 @@ impl<'a> Group<'a> {
             key: Some(Text(first.trace.key.into())),
             example: example::steps(scene, &example),
             operations: kinds.map(str::to_owned).collect(),
+            cause: Some(self.cause(scene)),
             ..Explanation::default()
         };
         let comparison = evidence::Comparison {

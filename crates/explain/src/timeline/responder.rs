@@ -7,6 +7,7 @@ use crate::timeline::{
     state::{Belief, Process},
     units::{MS, SECOND},
 };
+use std::ops::RangeInclusive;
 
 /// A line may be dated this much too late, because TiKV's logging thread takes the timestamp.
 const LOG_LAG_NS: u64 = 5 * MS;
@@ -88,6 +89,16 @@ impl Timeline {
     /// The store of an operation's last attempt on a region, if the client recorded one.
     pub(crate) fn last_asked(&self, operation: &Operation, region: u64) -> Option<u64> {
         Some(self.attempts_of(operation).iter().rfind(|it| it.region == Some(region))?.store)
+    }
+
+    /// The time of the attempt that decided an operation on a key, if the client recorded it.
+    pub(crate) fn last_attempt(
+        &self,
+        operation: &Operation,
+        key: &[u8],
+    ) -> Option<RangeInclusive<u64>> {
+        let (attempt, _) = self.recorded(operation, key)?;
+        Some(attempt.begin_ns..=attempt.end_ns)
     }
 
     /// The key's region during an attempt. A store may not have had the newer of two yet.

@@ -211,7 +211,11 @@ fn parties(scene: &Scene<'_>, versions: &Versions<'_>, it: &Breach) -> BTreeSet<
     all.into_iter().flatten().flat_map(|it| [Some(it.store), it.alternative]).flatten().collect()
 }
 
-fn sighting<'a>(scene: &Scene<'a>, versions: &Versions<'a>, it: &Breach) -> Option<Sighting<'a>> {
+pub(super) fn sighting<'a>(
+    scene: &Scene<'a>,
+    versions: &Versions<'a>,
+    it: &Breach,
+) -> Option<Sighting<'a>> {
     let key = versions.keys[it.key?].name;
     let [read, write] = [it.wrong, it.other].map(|txn| request(scene, key, txn, Some(it)));
     let write = match it.rule {

@@ -10,6 +10,7 @@ mod account;
 mod cause;
 mod layer;
 mod lock_loss;
+mod missed_writes;
 mod missing_commit;
 mod plain;
 mod reads;
@@ -85,6 +86,8 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     add_fate_of_write(scene, versions, &account, (key, breach), &mut it);
     it.protocol.timestamps = account.timestamps;
     cause::add(scene, versions, &mut it, breach, &breaches);
+    let missed = missed_writes::sample(scene, versions, &breaches);
+    it.cause = Some(crate::causes::missed_writes::cause(scene, missed));
     it.pattern.extend(aborted.map(|it| it.pattern));
     add_counts(log, &mut it, breach, &breaches);
     Some(it)

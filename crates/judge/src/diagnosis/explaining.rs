@@ -7,10 +7,10 @@ use crate::{JudgeError, OPERATIONS, Verdict, input::Input, reading::EventReader}
 use checker::{Collector, History, HistoryVerdict, KeyVerdict, Options, Validity, trace::KeyTrace};
 use evidence::{Header, MalformedRecord, header::Ask};
 use explain::{
-    Case, Explanation, TransactionLog,
+    Case, Cause, Explanation, TransactionLog,
     timeline::{Recording, Timeline},
 };
-use findings::{Finding, Kind, Severity};
+use findings::{Finding, Kind, Severity, Subject};
 use histories::{Attempt, EventRef, Key, OperationRef, Process, WhatRef};
 use plan::{config::ClientName, options::Evidence};
 use run_directory::RunDirectory;
@@ -237,6 +237,20 @@ impl Verdict {
         let all = self.explained();
         let own = all.iter().filter(|it| it.findings.contains(&finding.identity));
         own.min_by_key(|it| it.key.is_none()).filter(|_| finding.kind != Kind::Episode).cloned()
+    }
+
+    /// How the wrong data of a finding came about. Episodes with one symptom share an explanation,
+    /// but each has a cause of its own.
+    pub fn cause_of(&self, finding: &Finding) -> Option<Cause> {
+        let mut episodes = self.reports.interleavings.iter().flat_map(|search| &search.findings);
+        let episode = episodes.find(|report| {
+            finding.subject == Some(Subject::Episode(report.number))
+                && finding.sentence == report.sentence
+        });
+        match episode {
+            Some(report) => super::episode_causes::cause(report),
+            None => self.explanation_of(finding)?.cause,
+        }
     }
 
     /// One line for each failure with an example, then one for each other finding.

@@ -57,6 +57,7 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         details: finding.evidence.iter().map(|it| kind.of(it)).collect(),
         component: is_of_locks.then_some(Component::Transactions),
         preceded_by: episode.map_or_default(super::episode_causes::triggers),
+        cause: episode.and_then(super::episode_causes::cause),
         evidence: Evidence::None,
     };
 

@@ -108,3 +108,21 @@ fn a_crash_beside_wrong_data_is_sought_by_itself() {
     assert_eq!(is_each("old-value/a"), Some([true, false]));
     assert_eq!(is_each("another"), None);
 }
+
+#[test]
+fn a_failure_with_another_cause_neither_repeats_a_named_one_nor_clears_it() {
+    use explain::{Cause, Explanation, Mechanism};
+    let run = |cause| {
+        let mut run = run_with(&[found(Kind::OldValue, judge::OPERATIONS, "a")]);
+        let findings = ["old-value/a".into()].into();
+        run.explanations = vec![Explanation { findings, cause, ..Explanation::default() }];
+        run
+    };
+    let split = Cause::Decided(Mechanism::WriteDuringSplit);
+    let sought = Sought::named(&run(Some(split.clone())), &"old-value/a".into()).expect("sought");
+    let answer = |cause| sought.answer(&Attempt { judged: Ok(run(Some(cause))), ..attempt(&[]) });
+    assert_eq!(
+        [split, Cause::UNKNOWN, Cause::Decided(Mechanism::AfterSnapshot)].map(answer),
+        [Validity::Invalid, Validity::Invalid, Validity::Unknown]
+    );
+}

@@ -46,6 +46,7 @@ pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {
         start_counting_after(&past[end - 1], &mut bug);
         bugs.0.insert(bug.key.clone(), bug);
     }
+    bugs.drop_duplicates();
     add_earlier_builds(bugs, past);
     // A kill can come between a line of the journal and the record. A merge has counted its shards.
     let killed = listing.filter(|place| past[*place].history.is_some() && !past[*place].is_over);
@@ -130,7 +131,13 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
     let is_own =
         |night: &&PastNight| (&view.first.began..=&view.last.began).contains(&&night.began);
     for night in past.iter().filter(is_own) {
-        let shows = |row: &&Record| row.findings.iter().any(|it| it.is_same_bug(&view.found));
+        let shows = |row: &&Record| {
+            let is_own = |found: &Found| {
+                let has_cause = found.mechanism().is_some() && found.cause() == view.cause.as_ref();
+                has_cause || found.is_same_bug(&view.found)
+            };
+            row.findings.iter().any(is_own)
+        };
         let mut rows: Vec<_> =
             night.rows.iter().filter(shows).map(|it| with_saved_plan(it, saved)).collect();
         if rows.is_empty() && night.name == view.last.night {
@@ -162,7 +169,11 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
             || view.found.names_cause()
             || found.identity.has_kind(Kind::ReplicaDivergence)
     };
-    let (beside, symptoms) = view.symptoms.into_iter().chain(view.beside).partition(is_other_bug);
+    let (beside, symptoms) = if view.cause.is_some() {
+        (view.beside, view.symptoms)
+    } else {
+        view.symptoms.into_iter().chain(view.beside).partition(is_other_bug)
+    };
     let mut bug = Bug {
         first: view.first,
         shown: Shown {
@@ -178,6 +189,8 @@ fn of_view(view: &BugView, past: &[PastNight], saved: &BTreeSet<String>) -> Bug 
         },
         symptoms,
         beside,
+        cause: view.cause,
+        duplicates: view.duplicates,
         ..bug
     };
     complete_bug(&mut bug);

@@ -169,7 +169,7 @@ mod tests {
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         let issue = || Some("ours".to_owned());
         for (role, kind, is_excused) in [
-            (Role::Triage { issue: issue() }, Kind::OldValue, true),
+            (Role::Triage { issue: issue(), key: None }, Kind::OldValue, true),
             (Role::EarlierFailure { issue: issue() }, Kind::OldValue, true),
             (Role::EarlierFailure { issue: issue() }, Kind::PhantomValue, false),
             (Role::EarlierFailure { issue: None }, Kind::OldValue, false),

@@ -124,7 +124,7 @@ mod tests {
         let stored = load::stored(nights.path()).expect("readable");
         let results = Results::new(folder.clone(), journal, stored, ExitCodes::EXAMPLE);
         let results = Arc::new(Mutex::new(results));
-        let first = Record::new("triage.a".into(), Role::Triage { issue: None }.into());
+        let first = Record::new("triage.a".into(), Role::Triage { issue: None, key: None }.into());
         let mut failures = Failures::new(Arc::clone(&results), first, None);
         let plan = Plan::draw(plan::config::Config::default()).expect("a plan");
         for kind in attempts {

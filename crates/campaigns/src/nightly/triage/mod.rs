@@ -144,7 +144,7 @@ impl Triage {
         }
         let mut results = results.lock();
         let result = self.record(case, result, &mut results)?;
-        Ok(Some(triage_lines::of_step(&result, results.store.bugs.0.get(&result.key))))
+        Ok(Some(triage_lines::of_step(&result, results.store.bugs.with_key(&result.key))))
     }
 
     /// Saves the failed plans of the bugs that got no step, so that a later night can begin with them.

@@ -138,7 +138,8 @@ impl Step<'_> {
         let defects = build.cluster.defects_shown();
         self.result.build = TestedBuild::name(&builds, &defects);
         self.result.tested = TestedBuild::of(&builds, &defects);
-        let role = Role::Triage { issue: bug.declared_as().or_else(|| bug.issue.clone()) };
+        let issue = bug.declared_as().or_else(|| bug.issue.clone());
+        let role = Role::Triage { issue, key: Some(bug.key.as_str().into()) };
         let first = Record::new(self.result.label.clone(), ledger::Step::new(role, target));
         let first = Record { builds, ..first };
         let failures = Failures::new(Arc::clone(self.results), first, self.case.rows.first());

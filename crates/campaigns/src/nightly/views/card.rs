@@ -5,10 +5,11 @@ use super::triage_lines::{self, Line};
 use crate::{
     ledger::Record,
     nightly::records::{
-        bugs::{BugView, State},
+        bugs::{BugView, SeeAlso, State},
         summary::Summary,
     },
 };
+use explain::Cause;
 use findings::Kind;
 use std::path::Path;
 use text::words::counted;
@@ -63,7 +64,7 @@ impl<'a> Card<'a> {
     }
 
     fn add_failure(&mut self) {
-        let BugView { found, symptoms, beside, .. } = self.bug;
+        let BugView { found, symptoms, duplicates, .. } = self.bug;
         let age = if self.row.is_some() { "" } else { "(from an earlier night) " };
         self.add(
             "what",
@@ -74,17 +75,37 @@ impl<'a> Card<'a> {
         }
         self.add_diagnosis();
         self.add("also as", symptoms.values().cloned().collect::<Vec<_>>().join(", "));
-        let beside: Vec<_> = beside.values().cloned().collect();
-        if !beside.is_empty() {
-            self.add("see also", format!("a run showed it together with {}", beside.join(", ")));
+        self.add("merged", duplicates.keys().cloned().collect::<Vec<_>>().join(", "));
+        self.add_links();
+    }
+
+    fn add_links(&mut self) {
+        let BugView { see_also, beside, .. } = self.bug;
+        let clause = |link: &SeeAlso| {
+            let reason = match (link.shares_run, link.may_be_same) {
+                (true, true) => "showed in the same run and may be the same bug",
+                (true, false) => "showed in the same run",
+                (false, _) => "may be the same bug",
+            };
+            format!("{}, which {reason}", link.key)
+        };
+        self.add("see also", see_also.iter().map(clause).collect::<Vec<_>>().join("; "));
+        // Fixed bugs have no links, and neither have the summaries of earlier releases.
+        if see_also.is_empty() && !beside.is_empty() {
+            let titles = beside.values().cloned().collect::<Vec<_>>().join(", ");
+            self.add("see also", format!("a run showed it together with {titles}"));
         }
     }
 
     fn add_diagnosis(&mut self) {
-        let BugView { found, diagnosis, .. } = self.bug;
+        let BugView { found, diagnosis, cause, .. } = self.bug;
         // Without a lead or grounds, there is no evidence to compare.
         if found.known || found.lead.is_none() && diagnosis.grounds.is_empty() {
             return;
+        }
+        // Without a suspect, `trigger` says all that is known.
+        if let Some(cause) = cause.as_ref().filter(|cause| **cause != Cause::UNKNOWN) {
+            self.add("cause", cause.to_string());
         }
         // The steps of an episode are its trigger.
         if !found.identity.has_kind(Kind::Episode) {

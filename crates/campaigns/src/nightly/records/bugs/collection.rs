@@ -1,6 +1,11 @@
 //! [`Bugs`]: all records of a folder, and the record that each observation changes. Pure.
 
-use super::{Bug, Moment, Observation, OnTarget, Triaged, key::stem, observation::Event, owner};
+use super::{
+    Bug, Moment, Observation, OnTarget, Triaged,
+    key::{hash_in, stem_of},
+    observation::Event,
+    owner,
+};
 use crate::{
     known::KnownIssue,
     ledger::Found,
@@ -90,31 +95,45 @@ impl Bugs {
 
     fn observe(&mut self, observation: &Observation) {
         let origin = &observation.origin;
-        let key =
-            match &observation.event {
-                Event::Shown(sighting) => {
-                    let owner = owner::among(self.on_kind(origin), sighting, observation);
-                    Some(owner.map_or_else(
-                        || self.new_key(&sighting.found.identity),
-                        |bug| bug.key.clone(),
-                    ))
-                }
-                Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
-                Event::SavedPlanPassed { label } => return self.observe_pass(label, observation),
-                // A shard has given its own keys to the bugs that were new.
-                Event::Triaged(result) => {
-                    let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
-                    let own = self.on_kind(origin).find(|bug| bug.key == result.key);
-                    let own = own.map(|bug| bug.key.clone());
-                    own.or_else(|| self.key_of(&result.identity, origin))
-                        .or_else(|| self.on_kind(origin).find(goes_by).map(|bug| bug.key.clone()))
-                }
-            };
+        let key = match &observation.event {
+            Event::Shown(sighting) => {
+                let owner = owner::among(self.on_kind(origin), sighting, observation);
+                Some(owner.map_or_else(|| self.new_key(&sighting.found), |bug| bug.key.clone()))
+            }
+            Event::RegisteredPlanPassed { identity } => self.key_of(identity, origin),
+            Event::SavedPlanPassed { label } => return self.observe_pass(label, observation),
+            // A shard has given its own keys to the bugs that were new.
+            Event::Triaged(result) => {
+                let goes_by = |bug: &&Bug| bug.symptoms.contains_key(&result.identity);
+                let has_key =
+                    |bug: &&Bug| bug.key == result.key || bug.duplicates.contains_key(&result.key);
+                let has_hash =
+                    |bug: &&Bug| bug.cause.is_some() && hash_in(&bug.key) == hash_in(&result.key);
+                let own = self.on_kind(origin).find(has_key);
+                let own = own.or_else(|| self.on_kind(origin).find(has_hash));
+                let own = own.map(|bug| bug.key.clone());
+                own.or_else(|| self.key_of(&result.identity, origin))
+                    .or_else(|| self.on_kind(origin).find(goes_by).map(|bug| bug.key.clone()))
+            }
+        };
         let Some(key) = key else { return };
         let bug = self.0.remove(&key).unwrap_or_else(|| Bug { key: key.clone(), ..Bug::default() });
         self.0.insert(key.clone(), bug.next(observation));
+        let mut triage = None;
         if let Event::Triaged(result) = &observation.event {
             self.learn_from_triage(&key, result, observation);
+            triage = Some(&**result);
+        }
+        self.merge_duplicates(key, triage, origin);
+    }
+
+    /// Merges a record that has just changed with those that have turned out to be the same bug.
+    fn merge_duplicates(&mut self, mut key: String, triage: Option<&Triaged>, origin: &Origin) {
+        while let Some(bug) = self.0.get(&key) {
+            let duplicate = self.on_kind(origin).find(|other| bug.has_duplicate(other, triage));
+            let duplicate = duplicate.map(|other| other.key.clone());
+            let Some(merged) = duplicate.and_then(|other| self.merge(&key, &other)) else { return };
+            key = merged;
         }
     }
 
@@ -129,14 +148,17 @@ impl Bugs {
 
     /// Gives a second bug of one kind its own record, and notes the other names of a failure.
     fn learn_from_triage(&mut self, key: &str, result: &Triaged, observation: &Observation) {
-        let new_key = self.new_key(&result.identity);
+        let reproduced = result.reproducer.as_ref().and_then(|report| report.found.clone());
+        let failure = Found { identity: result.identity.clone(), ..reproduced.unwrap_or_default() };
+        let new_key = self.new_key(&failure);
         // The second bug may have got its record on another target.
         let is_second = |bug: &&Bug| {
-            bug.key != key && bug.is_open() && bug.shown.found.identity == result.identity
+            let has_identity = bug.shown.found.identity == result.identity;
+            bug.key != key && bug.is_open() && has_identity && bug.goes_by(&failure)
         };
         let second = self.on_kind(&observation.origin).find(is_second).cloned();
         let mut names = result.other_names.clone();
-        // Two records are never merged because one run showed both.
+        // Only their causes can show that two records are one bug.
         names.retain(|identity, _| self.key_of(identity, &observation.origin).is_none());
         let Some(bug) = self.0.get_mut(key) else { return };
         if bug.is_mistaken_for(result, &observation.origin) {
@@ -144,9 +166,11 @@ impl Bugs {
             let mut other = second.unwrap_or_else(|| failures.clone());
             other.plans.extend(failures.plans);
             other.symptoms.extend(names);
+            other.learn_cause(result);
             self.0.insert(other.key.clone(), other.next(observation));
         } else if !bug.is_stale_on(&observation.origin) {
             bug.symptoms.extend(names);
+            bug.learn_cause(result);
         }
     }
 
@@ -166,10 +190,11 @@ impl Bugs {
             .filter(move |bug| bug.targets.is_empty() || bug.targets.iter().any(&is_alike))
     }
 
-    fn new_key(&self, identity: &BugId) -> String {
-        let stem = stem(identity);
-        let numbered = (2..=self.0.len() + 1).map(|number| format!("{stem}-{number}"));
+    fn new_key(&self, found: &Found) -> String {
+        let stem = stem_of(found);
+        let taken: usize = self.0.values().map(|bug| 1 + bug.duplicates.len()).sum();
+        let numbered = (2..=taken + 1).map(|number| format!("{stem}-{number}"));
         let mut keys = std::iter::once(stem.clone()).chain(numbered);
-        keys.find(|key| !self.0.contains_key(key)).unwrap_or_default()
+        keys.find(|key| self.with_key(key).is_none()).unwrap_or_default()
     }
 }

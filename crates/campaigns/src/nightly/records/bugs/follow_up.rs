@@ -78,7 +78,6 @@ impl FollowUp {
     }
 
     /// Adds what another record of the same bug has. A night is quiet only if it was for both.
-    #[cfg_attr(not(test), expect(dead_code, reason = "no records are merged yet"))]
     pub fn merge(&mut self, other: Self) {
         self.add_candidates(&other.candidates);
         self.has_passed &= other.has_passed;

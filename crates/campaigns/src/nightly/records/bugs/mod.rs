@@ -4,12 +4,17 @@
 //! record that it belongs to (`owner`), and `record` computes that bug's next state. Reports read
 //! the records through `view`.
 //!
-//! A crash is identified by its signature. Wrong data has only a kind, which several bugs can
-//! share. Such a failure is therefore attributed to the existing bug of that kind, until that bug's
-//! reproducer has stopped failing and another plan fails instead.
+//! A crash is identified by its signature. Wrong data is identified by its cause (`causes`), or
+//! by its symptom while the cause is undecided. Records that turn out to be one bug are merged
+//! (`duplicates`). Two bugs can still share a cause, so a record is split if its reproducer has
+//! stopped failing and another plan fails instead.
 
 mod build;
+#[cfg(test)]
+mod cause_tests;
+mod causes;
 mod collection;
+mod duplicates;
 #[cfg(test)]
 mod folder_model_tests;
 mod follow_up;
@@ -31,6 +36,7 @@ mod version;
 mod view;
 
 pub use build::TestedBuild;
+pub use causes::SeeAlso;
 pub use collection::Bugs;
 pub use follow_up::{Candidate, CandidateForm, FollowUp, QUIET_DAYS};
 pub use key::stem;

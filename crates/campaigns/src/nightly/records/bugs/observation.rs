@@ -61,6 +61,8 @@ pub struct Sighting {
     pub plan: Option<String>,
     /// The name of the saved plan that it ran.
     pub repeats: Option<String>,
+    /// The key of the bug whose triage ran it.
+    pub triaged: Option<String>,
     /// The known issue that it was started to show.
     pub issue: Option<String>,
     /// True if it had the track record's plan for this bug.
@@ -139,6 +141,7 @@ fn events(row: &Record) -> Vec<Event> {
             archive: row.archive.clone(),
             plan: if found.known && !found.is_declared() { None } else { row.saved.clone() },
             repeats: if is_repeated { row.saved.clone() } else { None },
+            triaged: row.step.triaged_key().map(Into::into),
             issue: row.step.reproduces().map(Into::into),
             is_registered_plan: registered.is_some_and(|name| name == found.identity.as_str()),
         }))

@@ -1,7 +1,7 @@
-//! Chooses the record to which a failure belongs, if several have an identity like its own. Pure.
+//! Chooses the record to which a failure belongs, by its cause and its identity. Pure.
 //!
-//! [`findings::BugId::matches`] compares two identities. A record knows more: the other symptoms of its
-//! bug, the faults that its reproducer needs, and whether it is fixed.
+//! [`findings::BugId::matches`] compares two identities. A record knows more: the cause and the
+//! other symptoms of its bug, the faults that its reproducer needs, and whether it is fixed.
 //!
 //! Each bug has one record. An *identity* is a known bug's name or a symptom, and a *sighting* is
 //! one failure in one run. A *known issue* is a bug that the user has declared in the settings, so
@@ -9,6 +9,7 @@
 
 use super::{
     Bug,
+    causes::Kinship,
     observation::{Observation, Sighting},
 };
 
@@ -16,6 +17,9 @@ use super::{
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a criterion of an order")]
 struct Fit {
+    /// A run of one of the record's plans has decided the cause that the record lacked.
+    decides_cause: bool,
+    has_cause: bool,
     /// The identities match, including the failure that a known issue covers, since one issue can
     /// cover several bugs. Also true if a newly declared issue covers the record's bug.
     is_exact: bool,
@@ -45,7 +49,7 @@ fn fit(bug: &Bug, sighting: &Sighting, observation: &Observation) -> Option<Fit>
     let recorded = &bug.shown.found;
     let found = &sighting.found;
 
-    // The failure can be this bug in three ways. First, it has the same identity, apart from the
+    // The failure can be this bug in four ways. First, it has the same identity, apart from the
     // form in which an earlier release stored it, and from whether a crash was in an episode.
     let has_identity = recorded.has_identity_of(found);
 
@@ -62,8 +66,22 @@ fn fit(bug: &Bug, sighting: &Sighting, observation: &Observation) -> Option<Fit>
     let has_trigger = bug.plan().is_none_or(|plan| plan.fits(&sighting.actions));
     let is_symptom = resembles_bug && has_trigger && !found.known;
 
-    let can_be_this_bug = has_identity || is_newly_declared || is_symptom;
+    // Fourth, it has the bug's cause. A new symptom does not bring a fixed bug back, though.
+    let kinship = if found.known { Kinship::BySymptom } else { bug.kinship(found) };
+    let has_cause = kinship == Kinship::Same;
+    let is_other_symptom = has_cause && (is_listed_symptom || bug.fixed().is_none());
+
+    // If only one of the two has a decided cause, it takes the bug's own plan to connect them.
+    let ran_its_plan = sighting.repeats.as_ref().is_some_and(|name| bug.plans.contains(name))
+        || sighting.triaged.as_ref() == Some(&bug.key);
+    let is_ruled_out = kinship == Kinship::Different || (kinship == Kinship::Open && !ran_its_plan);
+    let is_same_cause = bug.cause.as_ref() == found.cause();
+
+    let has_symptom = has_identity || is_newly_declared || is_symptom;
+    let can_be_this_bug = (has_symptom || is_other_symptom) && !is_ruled_out;
     can_be_this_bug.then(|| Fit {
+        decides_cause: ran_its_plan && bug.would_take_cause_of(found),
+        has_cause: has_cause || (found.known && found.mechanism().is_some() && is_same_cause),
         is_exact: (has_identity && recorded.covers == found.covers) || is_newly_declared,
         has_identity,
         is_own_plan: sighting.repeats.as_ref() == Some(&bug.key),

@@ -14,7 +14,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A plan with more faults counts as not shrunk, so it does not tell which ones its bug needs.
-const TRIGGER_FAULTS_MAX: usize = 3;
+pub(super) const TRIGGER_FAULTS_MAX: usize = 3;
 
 /// A reproducer, with all that is needed to run it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

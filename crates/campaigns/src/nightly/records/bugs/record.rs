@@ -11,6 +11,8 @@
 use super::{
     FollowUp, Moment, OnBaseline, OnTarget, ReproducerReport, Search, StoredPlan, TestedBuild,
     Triaged,
+    causes::Kinship,
+    duplicates::Duplicate,
     observation::{Event, Observation, Sighting},
     on_target::Fixed,
 };
@@ -20,7 +22,7 @@ use crate::{
     statistics::{Comparison, Runs},
 };
 use explain::{
-    Trigger,
+    Cause, Trigger,
     bug::{Diagnosis, Failures, Shrunk},
 };
 use findings::BugId;
@@ -48,6 +50,15 @@ pub struct Bug {
     /// The other names of its failure, and the other bugs of its runs: titles by identity.
     pub symptoms: BTreeMap<BugId, String>,
     pub beside: BTreeMap<BugId, String>,
+    /// How its wrong data comes about. `None` for other bugs, and from earlier releases.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
+    /// The symptoms that are known to be this bug although their causes were undecided.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub settled: BTreeSet<BugId>,
+    /// The records that were merged into it, by key.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub duplicates: BTreeMap<String, Duplicate>,
     /// The known issue that its first run was started to show, or under which its reproducer was found.
     pub issue: Option<String>,
     /// The names of the saved plans that repeat it. Without one, it is no longer looked for.
@@ -198,9 +209,11 @@ impl Bug {
         self.shown.found.is_declared().then(|| self.shown.found.identity.to_string())
     }
 
-    /// Returns true if a failure has its identity, or is one of its symptoms.
+    /// Returns true if a failure has its identity or is one of its symptoms, and has no other cause.
     pub(crate) fn goes_by(&self, found: &Found) -> bool {
-        self.shown.found.has_identity_of(found) || self.symptoms.contains_key(&found.identity)
+        let has_symptom =
+            self.shown.found.has_identity_of(found) || self.symptoms.contains_key(&found.identity);
+        has_symptom && self.kinship(found) != Kinship::Different
     }
 
     pub fn plan(&self) -> Option<&StoredPlan> {
@@ -351,7 +364,7 @@ impl Bug {
         target
     }
 
-    fn note_settings(&mut self, settings: &[ServerSetting]) {
+    pub(super) fn note_settings(&mut self, settings: &[ServerSetting]) {
         if !self.settings.iter().any(|known| known == settings) {
             // The first list stays, because the oldest plan has it.
             self.settings.truncate(REMEMBERED_MAX - 1);
@@ -376,6 +389,12 @@ impl Bug {
         let is_better = sighting.archive.is_some()
             && found.known == self.shown.found.known
             && self.worth_of(found) > self.worth_of(&self.shown.found);
+        // The key of a bug with a cause has its first title.
+        let has_fixed_title = self.cause.is_some() && !self.shown.found.is_other_name(found);
+        let keeps_title = has_fixed_title && found.known == self.shown.found.known;
+        if let Some(cause) = found.cause() {
+            self.note_cause(found.undeclared_identity(), cause);
+        }
         let shown = &mut self.shown;
         if let Some(lead) = &found.lead {
             shown.failures.add(lead);
@@ -385,7 +404,7 @@ impl Bug {
             self.symptoms.insert(found.identity.clone(), found.title.clone());
         }
         if shown.last_runs == 0 || is_better || shown.found.known && !found.known {
-            let name = if is_other_name { &shown.found } else { found };
+            let name = if is_other_name || keeps_title { &shown.found } else { found };
             shown.found = Found {
                 identity: name.identity.clone(),
                 title: name.title.clone(),

@@ -478,6 +478,7 @@ fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reprod
             blamed: Some(Restart),
             component: None,
             preceded_by: vec![Restart],
+            cause: None,
         });
         found.why = Some(format!("the restart in {label}"));
         found.example = vec![format!("the example of {label}")];

@@ -2,15 +2,15 @@
 //! Every report is made from these. Pure.
 
 use super::{
-    Bug, Bugs, Moment, OnTarget, QUIET_DAYS, Reproduced, TestedBuild, Triaged, on_target::Fixed,
-    record::Evidence,
+    Bug, Bugs, Moment, OnTarget, QUIET_DAYS, Reproduced, SeeAlso, TestedBuild, Triaged,
+    duplicates::Duplicate, on_target::Fixed, record::Evidence,
 };
 use crate::{
     ledger::{Found, Record, RunOutcome},
     nightly::settings::{NightSettings, Origin},
     statistics::Runs,
 };
-use explain::bug::Diagnosis;
+use explain::{Cause, bug::Diagnosis};
 use findings::BugId;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -48,6 +48,12 @@ pub struct BugView {
     pub diagnosis: Diagnosis,
     pub symptoms: BTreeMap<BugId, String>,
     pub beside: BTreeMap<BugId, String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub see_also: Vec<SeeAlso>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub duplicates: BTreeMap<String, Duplicate>,
     pub state: State,
     pub first: Moment,
     pub last: Moment,
@@ -149,7 +155,8 @@ impl Bugs {
         });
         let left_out = quiet.iter().skip(QUIET_MAX).filter(|bug| bug.is_open()).count();
         quiet.truncate(QUIET_MAX);
-        let mut all: Vec<_> = news.into_iter().chain(quiet).map(|bug| tonight.view(bug)).collect();
+        let view = |bug| BugView { see_also: self.see_also(bug), ..tonight.view(bug) };
+        let mut all: Vec<_> = news.into_iter().chain(quiet).map(view).collect();
         all.sort_by_key(|view| (view.found.known, view.state, view.found.severity));
         (all, left_out)
     }
@@ -179,6 +186,9 @@ impl Tonight<'_> {
             diagnosis: self.diagnosis(bug),
             symptoms: bug.symptoms.clone(),
             beside: bug.beside.clone(),
+            cause: bug.cause.clone(),
+            see_also: Vec::new(),
+            duplicates: bug.duplicates_without_plans(),
             state,
             first: bug.first.clone(),
             last: shown.last,

@@ -70,6 +70,7 @@ impl BugStore {
             }
         }
         store.notes.sort();
+        store.stored.drop_duplicates();
         // A user may have deleted a saved plan, so that it no longer runs.
         let saved = failing.names();
         for bug in store.stored.0.values_mut() {
@@ -142,6 +143,13 @@ impl BugStore {
             let is_needed =
                 |name: &String| self.bugs.0.values().any(|bug| bug.plans.contains(name));
             for name in replaced.into_iter().flatten().filter(|name| !is_needed(name)) {
+                failing.remove(&name);
+            }
+        }
+        // A record that was merged into another leaves its file, which is no longer read.
+        let merged = self.stored.0.extract_if(.., |key, _| !self.bugs.0.contains_key(key));
+        for name in merged.flat_map(|(_, old)| old.plans) {
+            if self.bugs.of_plan(&name).next().is_none() {
                 failing.remove(&name);
             }
         }

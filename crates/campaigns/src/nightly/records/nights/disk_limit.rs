@@ -108,14 +108,13 @@ fn is_older(file: &Metadata, other: &Metadata) -> bool {
     file.modified().ok() <= other.modified().ok() && placed(file) <= placed(other)
 }
 
-/// Returns the last archive and that of the reproducer, for each bug that is not fixed.
+/// Returns the archives of each bug that is not fixed, with those of its duplicates.
 fn evidence(root: &Path, bugs: &Bugs) -> BTreeSet<PathBuf> {
     let mut all = BTreeSet::new();
     for bug in bugs.0.values().filter(|bug| bug.fixed().is_none()) {
-        all.extend(bug.shown.evidence.iter().map(|it| root.join(&it.night).join(&it.archive)));
-        for triage in bug.reproducer.iter().flat_map(|reproducer| &reproducer.triage) {
-            let archive = triage.result.reproducer.iter().map(|report| &report.archive);
-            all.extend(archive.map(|archive| root.join(&triage.night).join(archive)));
+        let of_duplicates = bug.duplicates.values().flat_map(|merged| merged.archives.clone());
+        for evidence in bug.archives().into_iter().chain(of_duplicates) {
+            all.insert(root.join(evidence.night).join(evidence.archive));
         }
     }
     all
