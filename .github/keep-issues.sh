@@ -38,10 +38,16 @@ list_bugs() {
     | "\(.key) \(wanted) \(.title[:120] | gsub("[[:cntrl:]]"; " "))"' "$night/summary.json"
 }
 
-# Sets $stem to a key without its suffix, which only the cache remembers.
+# Prints the key of each record that was merged into another, and the key of that one.
+list_duplicates() {
+  [ ! -e "$night/summary.json" ] || jq --raw-output '
+    .bugs // [] | .[] | .key as $key | .duplicates // {} | keys[] | "\(.) \($key)"' "$night/summary.json"
+}
+
+# Sets $stem to the hash in a key. Only the cache remembers the name before it and the suffix.
 set_stem() {
   stem=$1
-  if [[ $1 =~ -[0-9a-f]{8}(-|$) ]]; then stem=${1%%"${BASH_REMATCH[0]}"*}${BASH_REMATCH[0]:0:9}; fi
+  if [[ $1 =~ -([0-9a-f]{8})(-|$) ]]; then stem=${BASH_REMATCH[1]}; fi
 }
 
 # Sets $orphan to the key of an open issue that has this key's stem, and belongs to no bug.
@@ -82,8 +88,17 @@ keep() {
   fi
 }
 
+# close_duplicate KEY KEEPER: closes the open issues of a key that was merged into another.
+close_duplicate() {
+  local original="the issue [$TARGET $2]" number
+  if read -r number _ <<<"${open[$2]:-}" && [ -n "$number" ]; then original="#$number"; fi
+  for number in ${open[$1]:-}; do
+    gh issue close "$number" --reason 'not planned' --comment "Duplicate of $original" || return
+  done
+}
+
 # For each key: the numbers of its open issues, that of its last closed one, and whether a bug has it.
-declare -A open=() closed=() owned=()
+declare -A open=() closed=() owned=() failed=()
 open_keys=()
 issues=$(list_issues)
 while read -r number state key; do
@@ -95,14 +110,20 @@ done <<<"$issues"
 
 status=0 explained=''
 bugs=$(list_bugs) || status=1
+duplicates=$(list_duplicates) || status=1
 while read -r key _; do
   [ -z "$key" ] || owned[$key]=yes
-done <<<"$bugs"
+done <<<"$bugs"$'\n'"$duplicates"
 while read -r key wanted title; do
   if [ "$wanted" = untouched ] || [ ! -e "$night/issues/$key.md" ]; then continue; fi
   [ "$wanted" != open ] || explained=yes
-  keep "$key" "$wanted" "$title" "$night/issues/$key.md" </dev/null || status=1
+  keep "$key" "$wanted" "$title" "$night/issues/$key.md" </dev/null || status=1 failed[$key]=yes
 done <<<"$bugs"
+# A duplicate stays open until the bug has an issue of its own.
+while read -r key keeper; do
+  if [ -z "$key" ] || [ -n "${failed[$keeper]:-}" ]; then continue; fi
+  close_duplicate "$key" "$keeper" </dev/null || status=1
+done <<<"$duplicates"
 
 # One more issue is for a job whose exit code those bugs do not explain.
 case ${CODE:-}$explained in 0 | 0yes | 1yes | 3yes) wanted=closed ;; *) wanted=open ;; esac

@@ -72,6 +72,18 @@ fn an_issue_follows_its_bug_and_is_closed_once() {
 }
 
 #[test]
+fn the_issue_of_a_merged_record_is_closed_once_the_bug_has_its_own() {
+    let mut repository = Repository::with(&[issue("OPEN", B)]);
+    let mut merged = [bug(A, "ongoing")];
+    merged[0]["duplicates"] = json!({ B: { "title": "another" } });
+    assert!(!repository.night(&merged, "1", "create"));
+    assert_eq!(repository.issues(), [issue("OPEN", B)]);
+    assert_eq!(repository.calls(&merged, "1"), "create 2, close 1");
+    assert_eq!(repository.calls(&merged, "1"), "edit 2");
+    assert_eq!(repository.issues(), [issue("CLOSED", B), issue("OPEN", A)]);
+}
+
+#[test]
 fn a_known_bug_gets_no_issue_and_explains_no_failure() {
     let known = [json!({ "key": A, "state": "new", "title": "known", "known": true })];
     let mut repository = Repository::with(&[]);
