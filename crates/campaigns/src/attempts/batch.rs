@@ -6,8 +6,6 @@
 //!
 //! The runs of a batch share their cluster, so they are not independent of its luck.
 
-#![allow(dead_code, reason = "triage does not count episodes yet")]
-
 use super::{Attempt, Sought};
 use crate::statistics::Runs;
 use checker::Validity;

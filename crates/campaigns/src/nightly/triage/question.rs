@@ -2,7 +2,7 @@
 //!
 //! The scheduler lists them with [`Triage::open_questions`](super::Triage::open_questions), and
 //! lets [`Triage::advance`](super::Triage::advance) make one *step* on the one that it chooses. A
-//! step is one run of a plan, or a few minutes of shrinking. Each step is recorded as it ends. It
+//! step is one attempt at a plan, or a few minutes of shrinking. Each step is recorded as it ends. It
 //! brings its question nearer to an answer or ends it for tonight, so the list runs empty.
 
 use super::{
@@ -55,15 +55,28 @@ impl Question {
             is_new_bug: matches!(bug.state(&case.night), State::New | State::Back),
             is_declared: bug.shown.found.is_declared(),
             step_seconds,
-            steps_left: open.runs_left.max(1.0),
+            steps_left: (open.runs_left / runs_per_step(case, open.kind)).max(1.0),
         }
     }
 }
 
-/// Returns the time of the question's last step, if that was a single run.
+/// Returns the time of the question's last step, if that was a single attempt.
 fn measured_seconds(case: &Case, kind: QuestionKind) -> Option<f64> {
     let last = case.steps_of(kind).next_back()?;
     (last.tries <= 1).then_some(last.seconds)
+}
+
+/// Returns how many runs the question's last step has added. An episode runs many times in one.
+fn runs_per_step(case: &Case, kind: QuestionKind) -> f64 {
+    let mut steps = case.steps_of(kind).rev();
+    let Some(last) = steps.next().filter(|step| step.tries <= 1) else { return 1.0 };
+    // The baseline's counts are totals.
+    let before = steps.next().and_then(|step| step.baseline.as_ref());
+    let added = match last.baseline.as_ref().zip(before) {
+        Some((now, before)) => now.runs.valid.saturating_sub(before.runs.valid),
+        None => last.rechecked.valid,
+    };
+    added.max(1).into()
 }
 
 /// Estimates the time of a run of the bug's reproducer, or else of its candidates.

@@ -1,4 +1,4 @@
-//! [`Step`]: one run of a bug's candidate or reproducer, on tonight's build or on the baseline.
+//! [`Step`]: one attempt at a bug's candidate or reproducer, on tonight's build or on the baseline.
 //!
 //! It changes no record. Its result has only the runs that it made, and the record adds them up.
 
@@ -72,12 +72,15 @@ impl Step<'_> {
         let bug = &self.case.bug;
         let (plan, sought) = self.load_reproducer()?;
         let (runs, tried) = self.run_once(&plan, &sought)?;
+        let target = bug.on(&self.case.origin);
+        let is_proof = target.is_some_and(|target| target.reproduced_before(&self.result.tested));
+        let runs = if is_proof { runs.of_one_cluster(bug.rate().passes_for_fix()) } else { runs };
         self.result.rechecked = runs;
         if runs.failed == 0 {
             tried.attempt.discard();
             return Ok(());
         }
-        let streak = bug.on(&self.case.origin).map_or(0, |target| target.streak);
+        let streak = target.map_or(0, |target| target.streak);
         let missed = Runs { valid: streak, ..Runs::default() };
         let reproduction = Reproduction {
             plan: &plan,
@@ -109,7 +112,7 @@ impl Step<'_> {
             self.runner.build = own;
             let (counted, tried) = ran?;
             tried.attempt.discard();
-            runs = counted;
+            runs = counted.of_one_cluster(bug.rate().passes_for_regression());
         }
         let mut compared = so_far.with_runs(runs, bug.rate());
         if let Some(why) = &self.result.undecided {
@@ -185,13 +188,14 @@ impl Step<'_> {
         Ok((plan, stored.sought.clone()))
     }
 
-    /// Runs a plan on a fresh cluster.
+    /// Runs a plan on a fresh cluster. An episode takes less time than the cluster's start, so it
+    /// runs many times there.
     fn run_once(&mut self, plan: &Plan, sought: &Sought) -> Result<(Runs, Tried), Stop> {
-        let tried = self.runner.run(plan, Reuse::Never, Duration::ZERO)?;
+        let batch = sought.batch(plan);
+        let tried = self.runner.run(&batch, Reuse::Never, Duration::ZERO)?;
         let outcome = tried.attempt.describe();
         (self.say)(&format!("{}, on a fresh cluster: {outcome}", plan.describe()));
-        let mut runs = Runs::default();
-        runs.add(sought.answer(&tried.attempt));
+        let runs = sought.runs(&batch, &tried.attempt);
         if runs.decided() == 0 {
             self.result.undecided = Some(outcome);
         }

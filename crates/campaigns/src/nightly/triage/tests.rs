@@ -99,14 +99,14 @@ fn work(case: &mut Case, here: Runs, steps_max: usize) -> Vec<QuestionKind> {
 #[test]
 fn a_bug_is_confirmed_then_compared_then_shrunk_and_later_proved_fixed() {
     let mut case = new_bug();
-    let expected = [&[Recurs; 2][..], &[InBaseline; 6], &[CanBeSmaller]].concat();
+    let expected = [&[Recurs; 2][..], &[InBaseline; 7], &[CanBeSmaller]].concat();
     assert_eq!(work(&mut case, Runs::ONE_FAILURE, 99), expected);
     let total = &Triaged::totals(&case.steps)[0];
     assert_eq!(total.baseline.as_ref().map(|own| own.answer), Some(Comparison::Regression));
     assert!(total.recurred && total.reproducer.is_some() && total.plan.is_none());
 
     let mut case = next_night(case, "b");
-    assert_eq!(work(&mut case, Runs::ONE_PASS, 99), [&[Recurs][..], &[IsFixed; 11]].concat());
+    assert_eq!(work(&mut case, Runs::ONE_PASS, 99), [&[Recurs][..], &[IsFixed; 9]].concat());
     assert!(case.bug.fixed().is_some());
 }
 

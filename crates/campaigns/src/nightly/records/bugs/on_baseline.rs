@@ -99,7 +99,7 @@ mod tests {
             "undecided: 3 of 8 failed here, 0 of 1 there; 2 more runs there had no verdict"
         );
         assert_eq!(after(12, 0, 0), "probably a regression: 3 of 8 failed here, 0 of 12 there");
-        assert_eq!(after(20, 0, 0), "regression: 3 of 8 failed here, 0 of 20 there");
+        assert_eq!(after(22, 0, 0), "regression: 3 of 8 failed here, 0 of 22 there");
         assert_eq!(after(3, 1, 0), "also in the baseline: 3 of 8 failed here, 1 of 4 there");
     }
 }

@@ -285,7 +285,7 @@ impl Bug {
 
     /// Returns how many more passes show that the reproducer no longer fails on a target.
     pub(crate) fn passes_until_stale(&self, target: &OnTarget) -> Option<u32> {
-        Some(self.reproducer.as_ref()?.runs.passes_for_fix()?.saturating_sub(target.streak))
+        Some(self.reproducer.as_ref()?.runs.passes_for_stale()?.saturating_sub(target.streak))
     }
 
     /// Returns true if tests show the bug on a target, and its reproducer no longer does.

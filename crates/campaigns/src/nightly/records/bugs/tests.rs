@@ -162,8 +162,8 @@ fn passes_add_up_over_nights_and_a_fixed_bug_can_come_back() {
     let mut folder = Folder::with_bug("a");
     assert_eq!(folder.states(&["a"], None), "a ongoing");
     let state = folder.on("8.5.7", "b").states(&[], Some(&passes(9)));
-    assert!(state.starts_with("a not seen: its reproducer has 9 of the 12 passes"), "{state}");
-    assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(3))), "a fixed");
+    assert!(state.starts_with("a not seen: its reproducer has 9 of the 10 passes"), "{state}");
+    assert_eq!(folder.on("8.5.8", "c").states(&[], Some(&passes(1))), "a fixed");
     assert_eq!(folder.states(&[], None), "a fixed");
     assert_eq!(folder.on("8.5.8", "d").states(&["a"], Some(&passes(1))), "a back");
     let bug = &folder.bugs().0[&key("a")];
@@ -187,7 +187,7 @@ fn a_bug_that_never_recurs_is_closed_but_not_fixed_and_reopens() {
         assert!(state.ends_with("closed once it has not shown for 30 days"), "{state}");
     }
     let results = folder.night(Vec::new());
-    let summary = summarize::summary(&results);
+    let summary = outputs::publish(&results, false).expect("written");
     assert_eq!((summary.answer(), summary.exit_code), ("no new bug, 1 closed".into(), 0));
     assert!(summary.bugs[0].fixed.is_none() && !plan.exists());
     let issue = results.folder.join(format!("issues/{}.md", key("a")));
@@ -208,13 +208,13 @@ fn a_test_that_runs_the_reproducer_counts_once_for_the_rate_or_the_fix() {
     assert_eq!(folder.bugs().0[&key("a")].rate(), Runs { failed: 4, ..ALWAYS });
     folder.on("8.5.7", "b").night(vec![again(passed())]);
     folder.night(vec![again(Record { outcome: RunOutcome::Unknown, ..passed() })]);
-    let state = folder.states(&[], Some(&passes(8)));
-    assert!(state.contains("9 of the 10 passes"), "{state}");
+    let state = folder.states(&[], Some(&passes(6)));
+    assert!(state.contains("7 of the 8 passes"), "{state}");
 }
 
 #[test]
 fn the_baselines_answer_outlasts_a_reproducer_but_its_undecided_runs_do_not() {
-    for (valid, expected) in [(6, Some(Comparison::Regression)), (5, None)] {
+    for (valid, expected) in [(7, Some(Comparison::Regression)), (6, None)] {
         let mut folder = Folder::with_bug("a");
         let baseline = OnBaseline::default().with_runs(Runs { valid, ..Runs::default() }, ALWAYS);
         folder.states(&[], Some(&|step| Triaged { baseline: Some(baseline.clone()), ..step }));
