@@ -134,6 +134,31 @@ fatal '[lib.rs:563] ["[region 6] 7 hash at 533 not correct"]'; exit 1"#
 
 #[test]
 #[ignore = "long: runs real clusters"]
+fn replicas_are_compared_after_a_crash_unless_regions_may_lack_a_majority() {
+    for (crashing, is_compared) in [("3", true), ("[23]", false)] {
+        let place = Place::new();
+        let body = format!(
+            r#"case $data in *tikv-{crashing}) ;; *) $serve "$@"; exit;; esac
+$serve "$@" &
+until grep -q 'clients and faults' said.txt; do sleep 0.1; done
+fatal '[lib.rs:563] ["out of range"]'; exit 1"#
+        );
+        let programs = scripted(&place, "tikv-server", &body);
+        let line = format!("test --target binaries {programs} --nemesis none --fail-fast {SMALL}");
+        let code = place.start(&line).wait().expect("it ends").code();
+        assert_eq!(code, Some(3), "{}", place.said());
+        let comparison = place.verdict_json()["replica-comparison"].to_string();
+        assert_eq!(
+            comparison.contains("too many stores had crashed"),
+            !is_compared,
+            "{comparison}"
+        );
+        place.await_that("the end of its processes", || place.all_processes().is_empty());
+    }
+}
+
+#[test]
+#[ignore = "long: runs real clusters"]
 fn a_store_that_never_restarts_is_a_finding_even_if_its_record_is_lost() {
     let place = Place::new();
     let body = r#"if [ -e "$data.ran" ]; then echo starting >> "$log"; exit 1; fi
