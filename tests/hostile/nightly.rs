@@ -82,7 +82,7 @@ fn any_name_of_a_known_issue_works_and_stays_in_the_output_directory() {
     let mut lines = lines();
     lines.pop();
     let settings = &mut lines[0]["settings"];
-    // Known issues get only a sixth of the limit.
+    // The limit must leave time for all known issues.
     settings["budget"] = json!("3000");
     settings["known-issues"] = names.map(|name| json!({ "name": name, "shown-by": flags })).into();
     let settings = toml::to_string(settings).expect("TOML");

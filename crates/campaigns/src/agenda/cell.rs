@@ -3,7 +3,7 @@
 use crate::executor::Work;
 use harness::OutputOptions;
 use plan::Plan;
-use std::collections::BTreeMap;
+use std::{cmp::Ordering, collections::BTreeMap};
 use targets::preflight::survey::surveyed;
 
 /// One run of the matrix.
@@ -71,6 +71,20 @@ pub struct Choice {
     seen: Vec<Vec<(f64, f64)>>,
 }
 
+/// What decides the place of a cell.
+struct Rank<'a> {
+    runs: u64,
+    promise: f64,
+    cell: &'a Cell,
+}
+
+impl Rank<'_> {
+    /// The least-run cell comes first, and then the most promising.
+    fn compare(&self, other: &Self) -> Ordering {
+        self.runs.cmp(&other.runs).then(other.promise.total_cmp(&self.promise))
+    }
+}
+
 impl Choice {
     /// Begins to choose from cells, given what some of them gained already, by label.
     pub(crate) fn after<'a>(
@@ -88,32 +102,38 @@ impl Choice {
             choice.waiting.push((times(&cell), cell));
         }
         for (label, gain) in gains {
-            if let Some(at) = choice.waiting.iter().position(|(_, cell)| cell.label == label) {
-                let (_, cell) = choice.waiting.remove(at);
+            if let Some(cell) = choice.take(label) {
                 choice.learn(&cell, gain);
             }
         }
         choice
     }
 
-    pub(crate) fn waiting(&self) -> impl Iterator<Item = &Cell> {
-        self.waiting.iter().map(|(_, cell)| cell)
+    /// Returns the cells that are left, the best first.
+    pub(crate) fn in_order(&self) -> Vec<&Cell> {
+        let mut ranked: Vec<_> = self.ranked().collect();
+        ranked.sort_by(Rank::compare);
+        ranked.into_iter().map(|rank| rank.cell).collect()
     }
 
-    /// Takes the next cell. One of the first `ahead` may come earlier if it fits.
-    pub fn take_next(&mut self, ahead: usize, fits: impl Fn(&Cell) -> bool) -> Option<Cell> {
-        let keys = self.waiting.iter().map(|(tried, cell)| (*tried, -self.promise(cell)));
-        let mut order: Vec<_> = keys.zip(0_usize..).collect();
-        let sooner = |a: &((u64, f64), usize), b: &((u64, f64), usize)| {
-            a.0.0.cmp(&b.0.0).then(a.0.1.total_cmp(&b.0.1)).then(a.1.cmp(&b.1))
-        };
-        let ahead = ahead.min(order.len());
-        order.select_nth_unstable_by(ahead.checked_sub(1)?, sooner);
-        order.truncate(ahead);
-        order.sort_by(sooner);
-        let mut first = order.iter().map(|(_, at)| *at);
-        let next = first.find(|at| fits(&self.waiting[*at].1)).unwrap_or(order[0].1);
-        Some(self.waiting.remove(next).1)
+    /// Takes the best cell.
+    pub fn take_next(&mut self) -> Option<Cell> {
+        let best = self.ranked().min_by(Rank::compare)?;
+        let label = best.cell.label.clone();
+        self.take(&label)
+    }
+
+    pub(crate) fn take(&mut self, label: &str) -> Option<Cell> {
+        let place = self.waiting.iter().position(|(_, cell)| cell.label == label)?;
+        Some(self.waiting.remove(place).1)
+    }
+
+    fn ranked(&self) -> impl Iterator<Item = Rank<'_>> {
+        self.waiting.iter().map(|(runs, cell)| Rank {
+            runs: *runs,
+            promise: self.promise(cell),
+            cell,
+        })
     }
 
     /// Notes what the run of a cell gained, from 0 to 1.

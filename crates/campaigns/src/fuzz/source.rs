@@ -48,7 +48,7 @@ pub(super) trait Source: Send {
     /// Notes that a plan's run has ended, with or without a verdict.
     fn ended(&mut self, _candidate: &Candidate, _record: &Record, _took: Duration) {}
 
-    /// Returns the tests that were skipped since the last call.
+    /// Returns the tests that did not run, once the search is over.
     fn take_skipped(&mut self) -> Vec<Skipped> {
         Vec::new()
     }

@@ -2,7 +2,7 @@
 //!
 //! A sweep has three kinds of test: plans that failed in earlier searches, *probes* (short fixed
 //! tests of one mechanism each), and *rounds* of faults on a long-lived cluster. This file lists
-//! them for an [`Agenda`], which chooses the next test that fits the time left, and adapts that
+//! them for an [`Agenda`], which chooses the most valuable test that fits, and adapts that
 //! agenda to the [`Source`] from which a search takes its runs.
 
 use super::{
@@ -12,9 +12,9 @@ use super::{
 };
 use crate::{
     CampaignError,
-    agenda::{Agenda, Cut, Ended, Limit, Test, Tests},
+    agenda::{Agenda, Costs, Cut, Ended, Limit, Test, Tests},
     jobs::{self, Demand},
-    ledger::{Gap, Ledger, Record, Role, Skipped, Tally, Tolerated},
+    ledger::{Ledger, Record, Role, Skipped, Tally, Tolerated},
 };
 use judge::RunVerdict;
 use std::{path::Path, time::Duration};
@@ -66,45 +66,46 @@ impl Scheduled {
         for (place, (seed, space)) in numbered.filter(|(place, _)| shard.has_place(*place)) {
             let label = format!("regression-{place}");
             let plan = generate::plan(seed, &space, None)?;
-            tests.unresolved.push(label.clone());
             let role = Role::EarlierFailure { issue: None };
-            tests.listed.push(Test::of_plan(label, role.into(), plan));
+            tests.required.push(Test::of_plan(label, role.into(), plan));
         }
 
-        // The probes. `probe.cluster` is a probe's position in the fixed order. Both sorts are
-        // stable, and move the probes whose key is true to the end.
+        // The probes. `probe.cluster` is a probe's position in the fixed order. The sort is
+        // stable, and moves the probes whose key is true to the end.
         let mut pass = sweep.first_pass()?;
         if probes.is_empty() && time_max.is_some() {
             // Not all will fit, so searches with different seeds begin with different ones.
             let first = seed.wrapping_sub(1) % FIRST_PASS.len() as u64;
             pass.sort_by_key(|probe| probe.cluster < first);
         }
-        // The test of a rolling upgrade comes first, because a search cannot pass without it.
-        pass.sort_by_key(|probe| {
-            !probe.test.as_ref().is_ok_and(|test| is_upgrade(&test.cell.plan))
-        });
         for probe in pass.into_iter().filter(|probe| shard.has_place(probe.cluster)) {
             match probe.test {
-                Ok(test) => tests.listed.push(test),
+                // A search cannot pass without a named probe, or without its rolling upgrade.
+                Ok(test) if !probes.is_empty() || is_upgrade(&test.cell.plan) => {
+                    tests.required.push(test);
+                }
+                Ok(test) => tests.new.push(test),
                 Err(probe) => impossible.push(probe.into()),
             }
         }
 
         // The first group of rounds.
+        let mut rounds = Vec::new();
         if let Some(mut series) = sweep.series() {
             let why_no_rounds = series.plan_more(shard)?;
             let label = String::from(ROUNDS);
             let step = Role::Round { number: 1 }.into();
             impossible.extend(why_no_rounds.map(|why| Impossible { label, step, why }.into()));
             if !series.waiting.is_empty() {
-                tests.rounds.push(series);
+                rounds.push(series);
             }
         }
 
         let ms = time_max.unwrap_or(ENDLESS).min(ENDLESS).as_millis() as u64;
         // Which tests are shortened to the time left, instead of being skipped.
         let cut = if probes.is_empty() { Cut::First } else { Cut::Named };
-        let mut agenda = Agenda::new(Limit { ms, shard, cut }, tests, Vec::new());
+        let mut agenda =
+            Agenda::new(Limit { ms, shard, cut }, tests, rounds, Costs::default(), Vec::new());
         let demand = Demand {
             asked: jobs.map(|jobs| jobs as usize),
             is_tikv: true,
@@ -132,15 +133,12 @@ impl Source for Scheduled {
     fn ended(&mut self, candidate: &Candidate, record: &Record, took: Duration) {
         let Label::Scheduled { label, step } = candidate.label.clone() else { return };
         let worked_ms = Some(record.effort.worked.as_millis() as u64).filter(|ms| *ms > 0);
-        let outcome = record.outcome;
         let took_ms = took.as_millis() as u64;
-        let is_tolerated = record.gap.is_some_and(Gap::is_tolerated);
-        let ended = Ended { label, step, outcome, is_tolerated, took_ms, worked_ms, gain: 0.0 };
-        self.agenda.learn(ended, None);
+        self.agenda.learn(Ended { label, step, took_ms, worked_ms, ..Ended::of(record) }, None);
     }
 
     fn take_skipped(&mut self) -> Vec<Skipped> {
-        [std::mem::take(&mut self.impossible), self.agenda.take_skipped()].concat()
+        [std::mem::take(&mut self.impossible), self.agenda.left_out()].concat()
     }
 
     fn conclude(&self, ledger: &Ledger, tally: &Tally, elapsed: Duration, runs_dir: &Path) {

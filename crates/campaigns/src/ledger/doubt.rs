@@ -27,8 +27,8 @@ pub enum Skip {
     GaveUp,
     /// Its shard is missing or did not finish.
     NoShard,
-    /// Earlier failures and known issues had used up their share of the time.
-    NoShare,
+    /// Earlier releases had another name for it if the step was a repetition.
+    #[serde(alias = "no-share")]
     NoTime,
     /// The machine or the build cannot test its subject.
     Impossible(String),
@@ -112,9 +112,6 @@ impl fmt::Display for Skip {
             Self::Unusable(why) => write!(f, "could not be repeated: {why}"),
             Self::GaveUp => f.write_str("did not start after repeated errors on the same target"),
             Self::NoShard => f.write_str("did not start, because a shard is missing or unfinished"),
-            Self::NoShare => {
-                f.write_str("did not fit in the time for earlier failures and known issues")
-            }
             Self::NoTime => f.write_str("did not fit in the time limit"),
             Self::Impossible(why) => write!(f, "cannot run: {why}"),
         }

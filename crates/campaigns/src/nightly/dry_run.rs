@@ -8,6 +8,7 @@ use super::{
     settings::matrix::Matrix,
 };
 use crate::{CampaignError, CommandEnd, ledger::SelfTested};
+use std::collections::BTreeSet;
 
 pub fn list(request: &Request<'_>, mut matrix: Matrix) -> Result<CommandEnd, CampaignError> {
     let options = request.options;
@@ -26,14 +27,17 @@ pub fn list(request: &Request<'_>, mut matrix: Matrix) -> Result<CommandEnd, Cam
         bugs: &stored.store.bugs,
         failing: &FailingPlans::of(&options.out),
         parsed: request.parsed,
+        // Their runs stand for the first steps of triage.
+        triaged_plans: &BTreeSet::new(),
     };
     let (mut agenda, _) = sources.agenda()?;
+    let costs = sources.costs();
     preparation::set_jobs(&mut agenda, &matrix, options);
 
     let forecast = Forecast::of(&mut agenda, &header, rows)?;
     forecast.print(&matrix, &header.settings);
     if header.shard.is_whole() {
-        if let Some(rotation) = Rotation::of(&mut matrix, &header, agenda.jobs())? {
+        if let Some(rotation) = Rotation::of(&mut matrix, &header, agenda.jobs(), &costs)? {
             text::result(rotation);
         }
         forecast.warn_of_untested(&header.settings);

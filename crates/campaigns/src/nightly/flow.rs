@@ -3,8 +3,8 @@
 //! Each step is in the journal before it runs, so the same command resumes after a reboot.
 //!
 //! A *night* is one nightly run. Its *journal* is an append-only file of its steps. The *matrix* is
-//! the list of tests, and a *cell* is one of them. The *agenda* chooses the next test that fits the
-//! time left. *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns that
+//! the list of tests, and a *cell* is one of them. The *agenda* chooses the most valuable work that
+//! fits. *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns that
 //! to prove a fix.
 
 use super::{
@@ -41,8 +41,8 @@ pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandE
     heal::before_a_run()?;
     let nights = Nights::open(&options.out)?;
     let mut results = begin_or_resume(&request, matrix, &nights)?;
-    let agenda = plan_tests(&request, &mut results, attempts.interrupt())?;
     let triage = options.triage.then(|| prepare_triage(&request, &mut results));
+    let agenda = plan_tests(&request, &mut results, triage.as_ref(), attempts.interrupt())?;
     outputs::write(&results)?;
 
     // Run the tests and triage until the time is used up, or a signal arrives.
@@ -88,11 +88,16 @@ fn begin_or_resume(
 fn plan_tests(
     request: &Request<'_>,
     results: &mut Results,
+    triage: Option<&Triage>,
     interrupt: &Interrupt,
 ) -> Result<Agenda, CampaignError> {
     let header = request.with_commands(&results.journal.header);
     client_tests::fit(results, interrupt);
     preparation::arrange(&mut results.matrix, &header, &Earlier::of(&results.past));
+    let failing = FailingPlans::of(results.nights());
+    let mut triaged_plans = failing.names();
+    triaged_plans
+        .retain(|name| triage.is_some_and(|triage| triage.covers(name, results, &request.targets)));
     let sources = Sources {
         header: &header,
         rows: &results.journal.rows,
@@ -100,8 +105,9 @@ fn plan_tests(
         targets: &request.targets,
         past: &results.past,
         bugs: &results.store.bugs,
-        failing: &FailingPlans::of(results.nights()),
+        failing: &failing,
         parsed: request.parsed,
+        triaged_plans: &triaged_plans,
     };
     let (mut agenda, skipped) = sources.agenda()?;
     results.skipped = skipped;

@@ -134,12 +134,7 @@ fn matrix() -> Matrix {
     let round = |number| test(format!("round-{number}"), Role::Round { number });
     let waiting =
         (0..2).map(|place| Group { place, rounds: [1, 2].map(|it| round(2 * place + it)).into() });
-    matrix.rounds = vec![Series {
-        target: TARGET.into(),
-        waiting: waiting.collect(),
-        planner: None,
-        next_place: 2,
-    }];
+    matrix.rounds = vec![Series { waiting: waiting.collect(), planner: None, next_place: 2 }];
     matrix
 }
 

@@ -82,7 +82,6 @@ impl Sweep {
     /// Returns its rounds, of which none is planned yet; `None` if its target can have none.
     pub fn series(&self) -> Option<Series> {
         has_rounds(&self.space).then(|| Series {
-            target: self.target.clone(),
             waiting: VecDeque::new(),
             planner: Some(Arc::new(self.clone())),
             next_place: 0,

@@ -10,10 +10,10 @@ const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/probes.md");
 const INTRODUCTION: &str = "\
 # Probes
 
-A *probe* is a short test that aims at one mechanism of TiKV. A [nightly run](nightly.md) takes those \
-that have waited longest, and `fuzz --probe NAME` runs one.
-The times exclude starting the cluster and checking. A short time limit cuts those that generate \
-their own requests or faults.
+A *probe* is a short test that aims at one mechanism of TiKV. A [nightly run](nightly.md) begins with \
+those that its build has not had, and `fuzz --probe NAME` runs one.
+The times exclude starting the cluster and checking. A time limit under four hours cuts those that \
+generate their own requests or faults, down to a quarter or to 20 s.
 ";
 
 const ONLY_IF_NAMED: &str =

@@ -20,6 +20,8 @@ use std::{
     path::{Path, PathBuf},
 };
 
+/// The prefix of the labels of the steps that repeat saved plans.
+const LABEL: &str = "again.";
 /// The prefix of the plans' names whose run was a crash.
 const CRASH: &str = "crash.";
 
@@ -44,6 +46,11 @@ impl FailingPlan {
         label_of(&self.name)
     }
 
+    /// Returns true for the label of a step that repeats a saved plan.
+    pub fn is_label(label: &str) -> bool {
+        label.starts_with(LABEL)
+    }
+
     /// Returns true if the run that failed first ended with an error, and not with a bug.
     pub fn is_of_error(&self) -> bool {
         self.name.starts_with(CRASH)
@@ -57,7 +64,7 @@ impl FailingPlan {
 
 /// Returns the label of the step that repeats the saved plan of this name.
 pub fn label_of(name: &str) -> String {
-    format!("again.{name}")
+    format!("{LABEL}{name}")
 }
 
 /// Returns a plan without its seed, the values drawn from it, and the version that drew it.

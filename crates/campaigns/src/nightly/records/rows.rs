@@ -88,15 +88,7 @@ impl Record {
 
     /// Returns what the agenda needs to know of it.
     pub fn ended(&self) -> Ended {
-        Ended {
-            label: self.label.clone(),
-            step: self.step.clone(),
-            outcome: self.outcome,
-            is_tolerated: self.is_tolerated(),
-            took_ms: (self.seconds * 1e3) as u64,
-            worked_ms: self.measured.map(|it| (it.under_test_s * 1e3) as u64),
-            gain: self.gain(),
-        }
+        Ended { gain: self.gain(), ..Ended::of(self) }
     }
 
     /// Returns true if it showed a bug that the user has declared as a known issue.

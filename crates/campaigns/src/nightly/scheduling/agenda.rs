@@ -4,15 +4,16 @@
 use super::known_bugs;
 use crate::{
     CampaignError,
-    agenda::{Agenda, Cut, Limit, Test, Tests},
+    agenda::{Agenda, Costs, Cut, Limit, Test, Tests},
     attempts::{OtherSettings, on_build},
-    ledger::{Record, Role, Skip, Skipped, Step},
+    ledger::{Build, Record, Role, Skip, Skipped, Step},
     nightly::{
         records::{
             bugs::{Bug, Bugs},
             failing_plans::{FailingPlan, FailingPlans},
             header::NightHeader,
             nights::{earlier::Earlier, past::PastNight},
+            summarize::probes::{ProbedBuild, earlier_rows},
         },
         settings::{Origin, ParsedSettings, cells, matrix::Matrix, swept, targets::Targets},
     },
@@ -21,6 +22,7 @@ use plan::{
     Plan,
     config::{ServerSetting, TargetConfig},
 };
+use std::collections::BTreeSet;
 
 /// The shortest limit that repeats the registry's bugs of clients. They say nothing about TiKV.
 const REGISTRY_FROM_MS: u64 = 3_600_000;
@@ -37,6 +39,8 @@ pub struct Sources<'a> {
     pub bugs: &'a Bugs,
     pub failing: &'a FailingPlans,
     pub parsed: &'a ParsedSettings,
+    /// The names of the saved plans whose bugs triage runs, so that they need no test.
+    pub triaged_plans: &'a BTreeSet<String>,
 }
 
 /// The circumstances in which a saved plan has failed.
@@ -53,48 +57,85 @@ impl Sources<'_> {
     /// Returns the agenda, and the steps that cannot be on it.
     pub fn agenda(&self) -> Result<(Agenda, Vec<Skipped>), CampaignError> {
         let Self { header, rows, matrix, parsed, .. } = *self;
-        let (settings, earlier) = (&header.settings, Earlier::of(self.past));
-        let mut tests = Tests {
-            tried: earlier.tried.clone(),
-            rounds: matrix.rounds.clone(),
-            ..Tests::default()
-        };
-        let (mut all, mut skipped) =
-            (swept::fixes(settings, &header.fixed, header.seed, parsed)?, Vec::new());
-        let mut saved = self.failing.all();
-        saved.sort_by_cached_key(|it| earlier.last_pass(&it.label()));
-        for plan in saved.iter().filter(|it| self.is_due(it)) {
-            let label = plan.label();
-            let is_fixed = self.bugs.are_resolved(&plan.name);
-            if !is_fixed && self.bugs.0.get(&plan.name).is_some_and(Bug::is_followed) {
-                tests.reproducers.push(label);
-            } else if !is_fixed && earlier.last_pass(&label).is_none() {
-                tests.unresolved.push(label);
+        let settings = &header.settings;
+        let earlier = Earlier::of(self.past);
+        let mut tests = Tests { had: self.probes_had(), ..Tests::default() };
+        let mut skipped = Vec::new();
+        for fix in swept::fixes(settings, &header.fixed, header.seed, parsed)? {
+            match fix {
+                Ok(test) => tests.required.push(test),
+                Err(impossible) => skipped.push(impossible),
             }
-            all.push(self.retry(plan, is_fixed));
         }
+        matrix.add_to(&mut tests);
+
         let mut known = cells::known_tests(settings, header.seed, parsed)?;
         let is_declared = |step: &Step| {
-            settings.known_issues.iter().any(|it| Some(&*it.name) == step.reproduces())
+            settings.known_issues.iter().any(|issue| Some(&*issue.name) == step.reproduces())
         };
-        known.retain(|it| is_declared(&it.step) || settings.budget.ms >= REGISTRY_FROM_MS);
+        known.retain(|test| is_declared(&test.step) || settings.budget.ms >= REGISTRY_FROM_MS);
         known.extend(known_bugs::tests(self.bugs, header, self.targets, parsed));
-        known.sort_by_key(|it| earlier.last_run(&it.cell.label));
-        for it in all {
-            match it {
-                Ok(test) => tests.listed.push(test),
-                Err(it) => skipped.push(it),
+        let (upstream_fixes, known): (Vec<_>, Vec<_>) =
+            known.into_iter().partition(|test| matches!(test.step.role, Role::Fix { .. }));
+        tests.required.extend(upstream_fixes);
+
+        let mut saved = self.failing.all();
+        saved.sort_by_cached_key(|plan| earlier.last_pass(&plan.label()));
+        for plan in saved.iter().filter(|plan| self.is_due(plan)) {
+            let is_fixed = self.bugs.are_resolved(&plan.name);
+            let is_reproducer = self.bugs.0.get(&plan.name).is_some_and(Bug::is_followed);
+            // Otherwise a failed job would pass the next time only because other tests ran.
+            let is_open = is_reproducer || earlier.last_pass(&plan.label()).is_none();
+            match self.retry(plan, is_fixed) {
+                Ok(test) if is_open && !is_fixed => tests.required.push(test),
+                Ok(test) => tests.repetitions.push(test),
+                Err(unusable) => skipped.push(unusable),
             }
         }
-        tests.listed.extend(known.into_iter().chain(matrix.tests()));
+        tests.repetitions.extend(known);
+        tests.repetitions.sort_by_key(|test| earlier.last_run(&test.cell.label));
+        tests.tried = earlier.tried;
+
         let limit = Limit { ms: settings.budget.ms, shard: header.shard, cut: Cut::None };
-        Ok((Agenda::new(limit, tests, rows.iter().map(Record::ended).collect()), skipped))
+        let ended = rows.iter().map(Record::ended).collect();
+        Ok((Agenda::new(limit, tests, matrix.rounds.clone(), self.costs(), ended), skipped))
+    }
+
+    /// Returns what the runs of earlier nights have cost.
+    pub fn costs(&self) -> Costs {
+        let mut costs = Costs::default();
+        for row in earlier_rows(self.past) {
+            costs.add(&row.ended());
+        }
+        costs
+    }
+
+    /// Returns the labels of the probes that tonight's builds have had in earlier nights.
+    fn probes_had(&self) -> BTreeSet<String> {
+        let mut had = BTreeSet::new();
+        if self.past.is_empty() {
+            return had;
+        }
+        let mut targets = BTreeSet::new();
+        for test in self.matrix.tests() {
+            let is_probe = matches!(test.step.role, Role::Probe { .. });
+            if is_probe && targets.insert(test.step.target.clone()) {
+                let builds = [self.targets.builds(&test), Build::all_wrapped()].concat();
+                let build =
+                    ProbedBuild::of(&builds, &test.cell.plan.config.cluster.defects_shown());
+                had.extend(build.probes_had(&test.step.target, earlier_rows(self.past)));
+            }
+        }
+        had
     }
 
     fn is_due(&self, saved: &FailingPlan) -> bool {
         let label = saved.label();
         if !self.header.shard.has_name(saved.name.as_bytes()) {
             text::note(format_args!("{label} belongs to another shard"));
+            return false;
+        }
+        if self.triaged_plans.contains(&saved.name) {
             return false;
         }
         // A plan that failed first in this very night is not an earlier failure.
@@ -128,7 +169,7 @@ impl Sources<'_> {
     }
 
     /// Returns the replay of a saved plan on the target that showed its failure, with tonight's
-    /// server settings. That of a fixed bug takes its turn among the probes.
+    /// server settings. That of a fixed bug counts as a probe.
     fn retry(&self, saved: &FailingPlan, is_fixed: bool) -> Result<Test, Skipped> {
         let Failed { origin, issue, settings } = self.failure_of(saved);
         let origin = origin.as_ref();

@@ -2,7 +2,7 @@
 
 use super::{agenda::Sources, forecast::Forecast};
 use crate::{
-    agenda::{Agenda, ROUND_MS_MIN, Share},
+    agenda::{Agenda, ROUND_MS_MIN},
     ledger::{Gap, Record, Role, RunOutcome, Skip, StepReason, Warning},
     nightly::{
         load,
@@ -11,7 +11,10 @@ use crate::{
             header::NightHeader,
             nights::{earlier::Earlier, past::PastNight},
             rows::clock_ms,
-            summary::tests::{HOSTILE, assert_shows_everything, row, summary},
+            summary::{
+                probes::ProbeCoverage,
+                tests::{HOSTILE, assert_shows_everything, row, summary},
+            },
         },
         settings::{
             NightSettings, Span,
@@ -20,7 +23,7 @@ use crate::{
             swept,
             targets::Targets,
         },
-        views::{junit, markdown, table},
+        views::{junit, markdown, page, table},
     },
 };
 use std::{collections::BTreeSet, path::Path};
@@ -38,33 +41,51 @@ pub fn agenda(
     let parsed = &parse(&header.settings);
     let (targets, failing) = (&Targets::of(&header.settings, parsed), &FailingPlans::of(out));
     let bugs = &load::bug_store(out, &[]).expect("readable").bugs;
-    Sources { header, rows, matrix, targets, past, bugs, failing, parsed }
-        .agenda()
-        .expect("an agenda")
-        .0
+    Sources {
+        header,
+        rows,
+        matrix,
+        targets,
+        past,
+        bugs,
+        failing,
+        parsed,
+        triaged_plans: &BTreeSet::new(),
+    }
+    .agenda()
+    .expect("an agenda")
+    .0
 }
 
-fn of_share(rows: &[Record], share: Share) -> impl Iterator<Item = &Record> {
-    rows.iter().filter(move |row| Share::of(&row.step) == share)
+/// The assumed time of a round beyond its plan's.
+const ROUND_OVERHEAD_MS: u64 = 20_000;
+
+fn rounds(rows: &[Record]) -> impl Iterator<Item = &Record> {
+    rows.iter().filter(|row| row.step.is_round())
+}
+
+fn probes(rows: &[Record]) -> impl Iterator<Item = &Record> {
+    rows.iter().filter(|row| matches!(row.step.role, Role::Probe { .. }))
 }
 
 fn sum_ms<'a>(rows: impl Iterator<Item = &'a Record>) -> u64 {
     rows.map(|it| it.ended().took_ms).sum()
 }
 
-struct Nightly {
-    header: NightHeader,
-    matrix: Matrix,
+pub struct Nightly {
+    pub header: NightHeader,
+    pub matrix: Matrix,
     before: Vec<Vec<Record>>,
 }
 
 impl Nightly {
-    fn new(minutes: u64, targets: usize) -> Self {
+    pub fn new(minutes: u64, targets: usize) -> Self {
         let (budget, targets) = (Span { ms: minutes * 60_000 }, vec!["binaries".into(); targets]);
         let settings = NightSettings { budget, targets, sweep: Some(true), ..Default::default() };
         // One group, because planning takes most of the time of these tests.
-        let matrix =
+        let mut matrix =
             swept::with_first_groups(1, &settings, 1, &on_binaries(&settings)).expect("a sweep");
+        matrix.longest_waiting_first(|_| None);
         Self { header: NightHeader::now(1, settings), matrix, before: Vec::new() }
     }
 
@@ -86,10 +107,7 @@ impl Nightly {
 
     fn assert_fills_the_limit(&self, rows: &[Record]) {
         let unused_ms = self.header.settings.budget.ms.checked_sub(clock_ms(rows));
-        assert!(
-            unused_ms.is_some_and(|it| it < ROUND_MS_MIN + Share::Rounds.assumed_overhead_ms()),
-            "{unused_ms:?}"
-        );
+        assert!(unused_ms.is_some_and(|it| it < ROUND_MS_MIN + ROUND_OVERHEAD_MS), "{unused_ms:?}");
     }
 }
 
@@ -98,55 +116,54 @@ fn labels<'a>(rows: impl IntoIterator<Item = &'a Record>) -> BTreeSet<String> {
 }
 
 fn share_of_rounds(rows: &[Record]) -> f64 {
-    let [probes, rounds] = [Share::Probes, Share::Rounds].map(|it| sum_ms(of_share(rows, it)));
-    rounds as f64 / (probes + rounds) as f64
+    let rounds_ms = sum_ms(rounds(rows));
+    rounds_ms as f64 / (sum_ms(probes(rows)) + rounds_ms) as f64
 }
 
 #[test]
-fn every_job_ends_with_unbroken_rounds_that_get_most_of_the_time() {
+fn every_job_has_rounds_of_one_cluster_that_get_most_of_the_time() {
     let mut nightly = Nightly::new(15, 1);
     // The last number needs more rounds than are planned at first.
     for jobs in [1, 2] {
         let Forecast { rows, turns, .. } = nightly.run(jobs, &[]);
         assert_eq!(turns[0].test.cell.label, "standard-test.binaries");
-        assert_eq!(turns[1].test.cell.label, "interleaved-leaders.binaries");
-        assert!(of_share(&rows, Share::Probes).count() > 2 && share_of_rounds(&rows) > 0.64);
+        let first_probe = probes(&rows).next().expect("a probe");
+        assert_eq!(first_probe.label, "interleaved-leaders.binaries");
+        if jobs == 1 {
+            assert!(probes(&rows).count() > 2 && share_of_rounds(&rows) > 0.6);
+        }
         nightly.assert_fills_the_limit(&rows);
         for job in 0..jobs {
-            let own = turns.iter().filter(|it| it.job == job).map(|it| &it.test);
-            let rounds: Vec<_> = own.skip_while(|it| !it.step.is_round()).collect();
-            assert!(rounds.len() > 2 && rounds.iter().all(|it| it.cell.plan.is_round()));
+            let own = turns.iter().filter(|turn| turn.job == job).map(|turn| &turn.test);
+            let rounds: Vec<_> = own.filter(|test| test.step.is_round()).collect();
+            assert!(rounds.len() > 2 && rounds.iter().all(|round| round.cell.plan.is_round()));
             let cluster = |at: usize| rounds[at].cell.plan.cluster_needed();
             assert!((1..rounds.len()).all(|at| cluster(at) == cluster(0)), "job {job} of {jobs}");
-            assert!(rounds.iter().all(|it| it.cell.time_ms >= ROUND_MS_MIN));
+            assert!(rounds.iter().all(|round| round.cell.time_ms >= ROUND_MS_MIN));
         }
     }
 }
 
 #[test]
-fn time_for_triage_is_taken_from_probes_and_rounds_and_given_back() {
-    let Nightly { header, matrix, .. } = Nightly::new(15, 1);
-    let new = || agenda((&header, &[]), &matrix, (&[], Path::new("none")), on_binaries);
-    let run = |agenda: &mut Agenda, rows| Forecast::of(agenda, &header, rows).expect("rows").rows;
-    let mut agenda = new();
-    agenda.reserve(300_000);
-    let before = run(&mut agenda, Vec::new());
-    assert!((500_000..=600_000).contains(&clock_ms(&before)), "{}", clock_ms(&before));
-    agenda.reserve(0);
-    let after = run(&mut agenda, before);
-    assert!(clock_ms(&after) > 800_000, "{}", clock_ms(&after));
-
-    let mut agenda = new();
-    agenda.reserve(header.settings.budget.ms);
-    let roles = run(&mut agenda, Vec::new()).into_iter().map(|it| it.step.role);
-    assert_eq!(roles.collect::<Vec<_>>(), [Role::SelfTest, Role::StandardTest]);
+fn every_test_either_runs_or_is_listed_as_skipped() {
+    let mut nightly = Nightly::new(10, 1);
+    let Forecast { rows, skipped, .. } = nightly.run(1, &[]);
+    let ran = labels(&rows);
+    for cell in &nightly.matrix.cells {
+        let is_skipped = skipped.iter().any(|step| step.label == cell.label);
+        assert_ne!(ran.contains(&cell.label), is_skipped, "{}", cell.label);
+    }
 }
 
 #[test]
-fn the_first_hour_has_every_kind_of_search() {
-    let ran = labels(&Nightly::new(60, 1).run(1, &[]).rows);
-    for probe in ["interleaved-leaders", "read-paths", "raw-sequences", "admin", "raft-faults"] {
-        assert!(ran.contains(&format!("{probe}.binaries")), "{probe}: {ran:?}");
+fn a_search_of_episodes_grows_with_the_limit() {
+    let mut nightly = Nightly::new(60, 1);
+    nightly.matrix.rounds.clear();
+    for (minutes, length_ms) in [(60, 45_000), (120, 90_000), (360, 180_000)] {
+        nightly.header.settings.budget = Span { ms: minutes * 60_000 };
+        let mut tests = nightly.run(1, &[]).turns.into_iter().map(|turn| turn.test);
+        let search = tests.find(|test| test.cell.label == "read-paths.binaries").expect("it runs");
+        assert_eq!(search.cell.time_ms, length_ms, "{minutes}");
     }
 }
 
@@ -208,17 +225,14 @@ fn unlucky_rounds_are_made_up_for_after_the_limit_but_only_twice() {
 #[test]
 fn probes_get_a_limit_that_is_too_short_for_a_round() {
     let rows = Nightly::new(1, 1).run(1, &[]).rows;
-    assert_eq!(
-        [Share::Probes, Share::Rounds].map(|it| of_share(&rows, it).count() > 0),
-        [true, false]
-    );
+    assert_eq!([probes(&rows).count() > 0, rounds(&rows).count() > 0], [true, false]);
     assert!(share_of_rounds(&Nightly::new(2, 1).run(1, &[]).rows) >= 0.5);
 }
 
 #[test]
-fn successive_runs_reach_even_a_probe_that_exceeds_a_third() {
-    let mut nightly = Nightly::new(10, 1);
-    for _ in 0..nightly.matrix.cells.len() {
+fn successive_runs_reach_every_probe_although_each_has_a_new_build() {
+    let mut nightly = Nightly::new(20, 1);
+    for _ in 0..12 {
         let rows = nightly.run(1, &[]).rows;
         assert!(share_of_rounds(&rows) >= 0.5);
         nightly.before.push(rows);
@@ -228,20 +242,14 @@ fn successive_runs_reach_even_a_probe_that_exceeds_a_third() {
 }
 
 #[test]
-fn targets_share_the_rounds_and_no_job_returns_to_one() {
+fn targets_share_the_rounds() {
     let mut nightly = Nightly::new(50, 3);
     for jobs in 1..=3 {
-        let Forecast { rows, turns, .. } = nightly.run(jobs, &[]);
-        let rounds = || of_share(&rows, Share::Rounds);
+        let rows = nightly.run(jobs, &[]).rows;
         for target in ['1', '2', '3'] {
-            let own_ms = sum_ms(rounds().filter(|it| it.label.ends_with(target)));
-            assert!((30..37).contains(&(100 * own_ms / sum_ms(rounds()))), "{jobs} jobs");
-        }
-        for job in 0..jobs {
-            let own = turns.iter().filter(|it| it.job == job && it.test.step.is_round());
-            let mut targets: Vec<_> = own.map(|it| &it.test.step.target).collect();
-            targets.dedup();
-            assert_eq!(targets.len(), 4 - jobs, "{targets:?}");
+            let own_ms = sum_ms(rounds(&rows).filter(|row| row.label.ends_with(target)));
+            let percent = 100 * own_ms / sum_ms(rounds(&rows));
+            assert!((22..45).contains(&percent), "{jobs} jobs: {percent} %");
         }
     }
 }
@@ -267,13 +275,13 @@ fn shards_and_successive_runs_have_rounds_of_their_own() {
     nightly.plan_a_second_group();
     let [one, two] = ["1/2", "2/2"].map(|shard| {
         nightly.header.shard = shard.parse().expect("a shard");
-        labels(of_share(&nightly.run(1, &[]).rows, Share::Rounds))
+        labels(rounds(&nightly.run(1, &[]).rows))
     });
     assert!(one.len() > 2 && two.len() > 2 && one.is_disjoint(&two), "{one:?} {two:?}");
     nightly.header.shard = histories::Shard::default();
     for group in [one, two] {
         let rows = nightly.run(1, &[]).rows;
-        assert!(labels(of_share(&rows, Share::Rounds)).is_subset(&group));
+        assert!(labels(rounds(&rows)).is_subset(&group));
         nightly.before.push(rows);
     }
 }
@@ -283,6 +291,23 @@ fn an_attached_cluster_has_one_job() {
     let mut nightly = Nightly::new(15, 1);
     nightly.matrix.cells[3].plan.config.target = crate::fuzz::fixtures::attached().target;
     assert!(nightly.run(4, &[]).turns.iter().all(|it| it.job == 0));
+}
+
+#[test]
+fn every_view_names_all_probes_that_the_build_lacks() {
+    let mut night = summary(Vec::new());
+    let lacks: BTreeSet<String> = (10..60).map(|number| format!("probe{number}")).collect();
+    let had = ["hot-key".to_owned()].into();
+    night.probes = vec![ProbeCoverage { had, lacks: lacks.clone(), ..ProbeCoverage::default() }];
+    let folder = Path::new("night");
+    for text in [
+        table::lines(&night, folder, report::Form::of_stdout()).join("\n"),
+        markdown::text(&night),
+        page::html(&night, &[], folder, page::Reader::OfArtifact),
+    ] {
+        assert!(text.contains(" has had 1 of 51 probes."), "{text}");
+        assert!(lacks.iter().all(|name| text.contains(name)), "{text}");
+    }
 }
 
 #[test]

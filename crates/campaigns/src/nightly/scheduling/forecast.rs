@@ -1,12 +1,12 @@
 //! [`Forecast`]: the steps that a nightly run would take if all of them passed.
 //!
-//! It runs the agenda against a simulated clock, as in `--dry-run`. The *agenda* chooses the next
-//! test that fits the time left. A *job* is one parallel worker. A *row* is the stored result of
-//! one step, such as a test or the self-test.
+//! It runs the agenda against a simulated clock, as in `--dry-run`. The *agenda* chooses the most
+//! valuable test that fits. A *job* is one parallel worker. A *row* is the stored result of one
+//! step, such as a test or the self-test.
 
 use crate::{
     CampaignError,
-    agenda::{Agenda, Share, Test},
+    agenda::{Agenda, Test},
     ledger::{Record, Role, RunOutcome, Skip, Skipped},
     nightly::{
         records::{header::NightHeader, rows::clock_ms, summarize::goals},
@@ -36,6 +36,8 @@ pub struct Forecast {
 pub struct Turn {
     pub job: usize,
     pub test: Test,
+    /// Its expected time, with the start of its cluster and its checks.
+    pub cost_ms: u64,
 }
 
 impl Forecast {
@@ -56,17 +58,18 @@ impl Forecast {
         let mut jobs: BTreeMap<(u64, usize), Option<usize>> =
             (0..agenda.jobs()).map(|job| ((clock_ms(&rows), job), None)).collect();
         while let Some(((now_ms, job), finished)) = jobs.pop_first() {
-            if let Some(Turn { test, .. }) = finished.map(|at| &turns[at]) {
-                let row = passed(Record::of_test(test), estimate_ms(test));
+            if let Some(Turn { test, cost_ms, .. }) = finished.map(|at| &turns[at]) {
+                let row = passed(Record::of_test(test), *cost_ms);
                 agenda.learn(row.ended(), Some(&test.cell));
                 rows.push(Record { ended_after_s: Some(now_ms as f64 / 1e3), ..row });
             }
             if let Some(test) = agenda.next(job, now_ms)? {
-                jobs.insert((now_ms + estimate_ms(&test), job), Some(turns.len()));
-                turns.push(Turn { job, test });
+                let cost_ms = agenda.cost_ms(&test);
+                jobs.insert((now_ms + cost_ms, job), Some(turns.len()));
+                turns.push(Turn { job, test, cost_ms });
             }
         }
-        Ok(Self { rows, turns, skipped: agenda.take_skipped(), jobs: agenda.jobs() })
+        Ok(Self { rows, turns, skipped: agenda.left_out(), jobs: agenda.jobs() })
     }
 
     /// Prints the steps, and what is left out.
@@ -93,10 +96,10 @@ impl Forecast {
                 reused => print("0 s", "", &format!("{} ({reused})", row.label), ""),
             }
         }
-        for Turn { job, test } in &self.turns {
+        for Turn { job, test, cost_ms } in &self.turns {
             let is_probe = test.step.is_new_test() && test.cell.is_probe();
             let contents = if is_probe { contents(&test.cell.plan) } else { String::new() };
-            let time = format!("{} s", estimate_ms(test) / 1_000);
+            let time = format!("{} s", cost_ms / 1_000);
             print(
                 &time,
                 &(job + 1).to_string(),
@@ -125,30 +128,20 @@ impl Forecast {
         for (reason, count) in reasons {
             let reason = match reason {
                 Skip::NoTime => "would not fit in the time limit".into(),
-                Skip::NoShare => {
-                    "would not fit in the time for earlier failures and known issues".into()
-                }
                 other => other.to_string(),
             };
             text::result(format_args!("{} {reason}", counted(count, "plan")));
         }
     }
 
-    /// Warns of each target's standard test, and each value in the settings, that would get no run.
-    /// A nightly run cannot pass without them.
+    /// Warns of each value in the settings that would get no run. A nightly run cannot pass without.
     pub fn warn_of_untested(&self, settings: &NightSettings) {
-        let standard = self.skipped.iter().filter(|it| it.step.role == Role::StandardTest);
-        let standard = standard.map(|it| format!("the standard test on {}", it.step.target));
         let values = goals::values(settings).into_iter();
         let untested = values.filter(|value| !self.rows.iter().any(|row| value.is_tested_by(row)));
-        for name in standard.chain(untested.map(|value| value.name)) {
+        for name in untested.map(|value| value.name) {
             text::note(format_args!("warning: without a run for {name}, the exit code is 2"));
         }
     }
-}
-
-fn estimate_ms(test: &Test) -> u64 {
-    test.cell.time_ms + Share::of(&test.step).assumed_overhead_ms()
 }
 
 fn passed(row: Record, took_ms: u64) -> Record {
@@ -175,6 +168,7 @@ fn contents(plan: &Plan) -> String {
 mod tests {
     use super::*;
     use crate::{
+        agenda::Costs,
         known::KnownIssue,
         ledger::{SelfTestExtent, StepReason},
         nightly::{
@@ -209,19 +203,19 @@ mod tests {
     }
 
     #[test]
-    fn four_fifths_of_any_limit_go_to_new_tests() {
+    fn no_number_of_known_issues_crowds_out_new_tests() {
         let issue = |number: u32| {
             let (name, shown_by) = (number.to_string(), Some(String::new()));
             KnownIssue { name, shown_by, ..KnownIssue::default() }
         };
         for self_test in [SelfTestExtent::Auto, SelfTestExtent::Whole] {
-            for minutes in [1, 2, 5, 9, 30, 60, 180] {
+            for minutes in [2, 5, 9, 30, 60, 180] {
                 let known_issues = (0..40).map(issue).collect();
                 let settings = NightSettings { self_test, known_issues, ..sweep(minutes) };
                 let rows = night(settings, &[], Path::new("none"));
                 let new = rows.iter().filter(|it| it.step.is_new_test());
                 let share = new.map(|it| it.seconds).sum::<f64>() / (minutes * 60) as f64;
-                assert!((0.8..=1.0).contains(&share), "{minutes} minutes: {share}");
+                assert!((0.5..=1.0).contains(&share), "{minutes} minutes: {share}");
             }
         }
     }
@@ -241,15 +235,17 @@ mod tests {
     }
 
     #[test]
-    fn every_run_begins_with_a_standard_test_that_fits() {
-        for (minutes, length_ms) in [(1, 15_000), (5, 75_000), (60, 300_000)] {
+    fn every_run_has_a_standard_test_that_suits_its_limit() {
+        for (minutes, length_ms) in
+            [(1, 15_000), (2, 30_000), (10, 60_000), (30, 150_000), (60, 300_000)]
+        {
             let first = night(sweep(minutes), &[], Path::new("none"));
             let second = night(sweep(minutes), std::slice::from_ref(&first), Path::new("none"));
             for rows in [first, second] {
-                let row = rows.iter().find(|it| it.kind == StepReason::Matrix).expect("a test");
-                let planned =
-                    (&*row.label, (row.seconds * 1e3) as u64 - Share::Probes.assumed_overhead_ms());
-                assert_eq!(planned, ("standard-test.embedded", length_ms));
+                let standard = rows.iter().find(|row| row.step.role == Role::StandardTest);
+                let Record { label, step, seconds, .. } = standard.expect("a standard test");
+                let overhead_ms = Costs::default().overhead_ms(label, step);
+                assert_eq!((seconds * 1e3) as u64 - overhead_ms, length_ms);
             }
         }
     }

@@ -1,12 +1,11 @@
-//! Decides what a nightly run does next, and for how long.
+//! Decides what a nightly run does next.
 //!
-//! There are two sources of work: `agenda` lists the tests, and `triage_queue` lists the bugs that
-//! need triage. *Triage* searches for a bug's reproducer (a small plan that shows it), or reruns
-//! that to prove a fix.
+//! There are two sources of work: `agenda` lists the tests, and `questions` lists what triage can
+//! still find out. *Triage* searches for a bug's reproducer (a small plan that shows it), runs that
+//! on the baseline, or reruns it to prove a fix.
 //!
-//! `night` takes work from both until the time limit, and `forecast` predicts the order of the
-//! tests without running them. These modules and [`crate::agenda`] define each activity's share of
-//! the time.
+//! [`crate::agenda`] chooses among both by one rule. `night` follows it until the time limit, and
+//! `forecast` predicts the order of the tests without running them.
 
 pub mod agenda;
 #[cfg(test)]
@@ -14,9 +13,11 @@ pub mod agenda_tests;
 pub mod client_tests;
 pub mod forecast;
 pub mod known_bugs;
+#[cfg(test)]
+mod model_tests;
 pub mod night;
 pub mod open_bugs;
 pub mod preparation;
-mod repeats;
+mod questions;
 pub mod rotation;
-pub mod triage_queue;
+mod triggers;

@@ -1,24 +1,24 @@
-//! The loop of a nightly run: the self-test, and then tests and triage in turns.
+//! The loop of a nightly run: the self-test, and then the tests and triage that the agenda chooses.
 //!
-//! The self-test comes first, because a tester that detects no defect must call no run valid. The
-//! tests leave time for the triage of their failures, and get back what that does not use. A failure
-//! does not end the loop. Each step is recorded as it ends, so an interrupted run can be resumed.
+//! The self-test comes first, because a tester that detects no defect must call no run valid. A
+//! failure does not end the loop. Each step is recorded as it ends, so an interrupted run can be
+//! resumed. Triage runs alone: the jobs end their tests and stop their clusters before it begins.
 //!
 //! A *row* is the stored result of one step, such as a test or the self-test. The *agenda* chooses
-//! the next test that fits the time left. A *job* is one parallel worker. *Triage* searches for a
-//! bug's reproducer (a small plan that shows it), or reruns that to prove a fix.
+//! the most valuable work that fits. A *job* is one parallel worker. *Triage* answers *questions*
+//! about a bug, such as whether it recurs or is fixed.
 
-use super::{repeats, triage_queue};
+use super::{questions, triggers};
 use crate::{
     CampaignError,
-    agenda::{Agenda, Test},
+    agenda::{Agenda, Candidate, Next, Test},
     attempts::{Attempt, Attempts, RunResult},
     executor::{Campaign, Executor, Task},
     ledger::{Ledger, Record},
     nightly::{
         records::{nights::earlier::Earlier, results::Results},
         steps::{Due, Steps, recorder, self_test_try::SelfTest},
-        triage::Triage,
+        triage::{Question, Triage},
         views::table,
     },
 };
@@ -38,6 +38,8 @@ pub struct Night<'a> {
     agenda: Agenda,
     /// `None` if the settings switch it off.
     triage: Option<Triage>,
+    /// True once a job has found a question more valuable than any test, until triage has begun.
+    is_triage_due: bool,
     /// The time that the nightly run had used before it was resumed. Zero for a new one.
     used_before_resume: Duration,
     /// When this process started or resumed the nightly run.
@@ -69,6 +71,7 @@ impl<'a> Night<'a> {
             results,
             agenda,
             triage,
+            is_triage_due: false,
             used_before_resume: Duration::from_millis(so_far.journal.clock_ms()),
             resumed: Instant::now(),
             is_self_testing: true,
@@ -95,18 +98,15 @@ impl<'a> Night<'a> {
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
         let executor = Executor { jobs: self.agenda.jobs(), ..alone };
-        // Triage may leave some of its reserved time unused, so the tests get another turn after
-        // it.
-        loop {
+        while self.triage_until_test()? {
             executor.run_inspecting(self, ledger, inspect)?;
-            if !self.triage_all()? {
-                break;
-            }
+            self.agenda.forget_clusters();
         }
-        match &self.triage {
-            Some(triage) if !attempts.are_interrupted() => triage.finish(steps.targets, results),
-            _ => Ok(()),
+        if steps.children.are_interrupted() {
+            return Ok(());
         }
+        results.lock().skipped.extend(self.agenda.left_out());
+        self.triage.as_ref().map_or(Ok(()), |triage| triage.finish(steps.targets, results))
     }
 
     /// Skips the self-test of a new nightly run if this binary passed it in an earlier one, and
@@ -126,55 +126,66 @@ impl<'a> Night<'a> {
         Ok(())
     }
 
-    /// Triages the bugs that are due. Returns false if none was due, or if it was interrupted.
-    fn triage_all(&self) -> Result<bool, CampaignError> {
-        let Some(triage) = &self.triage else { return Ok(false) };
-        let targets = self.steps.targets;
-        let mut has_triaged = false;
+    /// Works on questions while they are worth more than any test. Returns true if a test is next,
+    /// and false if nothing is left or after an interrupt.
+    fn triage_until_test(&mut self) -> Result<bool, CampaignError> {
+        self.is_triage_due = false;
         while !self.steps.children.are_interrupted() {
-            let results = self.results.lock();
-            let allowed = Duration::from_millis(triage_queue::left_ms(&results.journal));
-            let left = self.limit().saturating_sub(self.used()).min(allowed);
-            let question = triage_queue::first(triage.open_questions(&results, targets));
-            drop(results);
-            let Some(question) = question.filter(|_| !left.is_zero()) else {
-                return Ok(has_triaged);
-            };
-            self.show_step(&format!("triage of {}", question.title));
-            let clock = Duration::from_millis(self.now_ms());
-            let advance = || triage.advance(&question, left, clock, targets, self.results);
-            let Some(line) = self.steps.apart(advance)? else { break };
-            self.progress.line(&line);
-            has_triaged = true;
+            let (open, candidates) = self.open_questions();
+            match self.agenda.choose(0, self.now_ms(), &candidates)? {
+                Some(Next::Question(index)) => self.advance(&open[index])?,
+                Some(Next::Test(_)) => return Ok(true),
+                None => break,
+            }
         }
         Ok(false)
     }
 
-    /// Returns the next step for a job: the self-test, or a test that leaves enough time for
-    /// triage.
+    fn open_questions(&self) -> (Vec<Question>, Vec<Candidate>) {
+        let results = self.results.lock();
+        let open = self.triage.as_ref();
+        let open =
+            open.map_or_default(|triage| triage.open_questions(&results, self.steps.targets));
+        let left_ms = self.agenda.left_ms(self.now_ms());
+        questions::candidates(open, &questions::made_steps(&results), left_ms)
+    }
+
+    /// Makes one step on a question.
+    fn advance(&self, question: &Question) -> Result<(), CampaignError> {
+        let Some(triage) = &self.triage else { return Ok(()) };
+        self.show_step(&format!("triage of {}", question.title));
+        let clock = Duration::from_millis(self.now_ms());
+        let left = self.limit().saturating_sub(self.used());
+        let step = || triage.advance(question, left, clock, self.steps.targets, self.results);
+        if let Some(line) = self.steps.apart(step)? {
+            self.progress.line(&line);
+        }
+        Ok(())
+    }
+
+    /// Returns the next step for a job: the self-test or a test. Returns `None` if it is triage.
     fn next_due(&mut self, job: usize) -> Result<Option<Due>, CampaignError> {
         if self.is_self_testing {
             let next_try = SelfTest::next(&self.steps.header, &self.results.lock().journal.rows);
             return Ok(next_try.map(Due::SelfTest));
         }
-        if let Some(triage) = &self.triage {
-            let results = self.results.lock();
-            let questions = triage.open_questions(&results, self.steps.targets);
-            // A matrix may need all of its time to pass.
-            let is_sweep = results.journal.header.settings.sweep == Some(true);
-            let is_needed = questions.iter().any(|question| is_sweep || question.is_new_bug);
-            self.agenda.reserve(if is_needed {
-                triage_queue::left_ms(&results.journal)
-            } else {
-                0
-            });
+        if self.is_triage_due {
+            return Ok(None);
         }
-        let test = self.agenda.next(job, self.now_ms())?;
-        let mut results = self.results.lock();
-        results.skipped.extend(self.agenda.take_skipped());
+        let (_, candidates) = self.open_questions();
+        let now_ms = self.now_ms();
+        let test = match self.agenda.choose(job, now_ms, &candidates)? {
+            Some(Next::Test(chosen)) => self.agenda.begin(job, now_ms, &chosen),
+            Some(Next::Question(_)) => {
+                self.is_triage_due = true;
+                None
+            }
+            None => None,
+        };
         let Some(mut test) = test else { return Ok(None) };
+        let mut results = self.results.lock();
         // Leave out the triggers of bugs that keep repeating, so that other bugs can show.
-        for sentence in repeats::avoid(&mut test, &results) {
+        for sentence in triggers::avoid(&mut test, &results) {
             if !results.notes.contains(&sentence) {
                 results.notes.push(sentence);
             }

@@ -1,7 +1,7 @@
 //! Prepares the matrix and the agenda for this machine, and tells the user what they have.
 //!
-//! The *matrix* is the list of tests, and a *cell* is one of them. The *agenda* chooses the next
-//! test that fits the time left. A *shard* is one machine's share of the tests, and a *job* is one
+//! The *matrix* is the list of tests, and a *cell* is one of them. The *agenda* chooses the most
+//! valuable test that fits. A *shard* is one machine's share of the tests, and a *job* is one
 //! parallel worker.
 
 use crate::{

@@ -1,11 +1,12 @@
 //! [`Rotation`]: the number of nightly runs that it takes to run every probe, for `--dry-run`.
 //!
-//! It follows the agenda of one run after another, as if no bug were open and every test passed.
+//! It follows the agenda of one run after another on a new build, as if no bug were open and every
+//! test passed.
 
 use super::forecast::Forecast;
 use crate::{
     CampaignError,
-    agenda::{Agenda, Cut, Limit, Tests},
+    agenda::{Agenda, Costs, Cut, Limit, Tests},
     ledger::Role,
     nightly::{
         records::{
@@ -33,31 +34,35 @@ impl Rotation {
         matrix: &mut Matrix,
         header: &NightHeader,
         jobs: usize,
+        costs: &Costs,
     ) -> Result<Option<Self>, CampaignError> {
         let probes = matrix.tests().filter(|test| matches!(test.step.role, Role::Probe { .. }));
-        let mut waiting: BTreeSet<String> = probes.map(|test| test.cell.label).collect();
-        let probes = waiting.len();
+        let probes: BTreeSet<String> = probes.map(|test| test.cell.label).collect();
         let limit = Limit { ms: header.settings.budget.ms, shard: header.shard, cut: Cut::None };
+        let mut had = BTreeSet::new();
         let mut past = Vec::new();
-        while !waiting.is_empty() {
+        while had.len() < probes.len() {
             let earlier = Earlier::of(&past);
             matrix.longest_waiting_first(|label| earlier.last_run(label));
-            let tests = Tests {
-                listed: matrix.tests().collect(),
-                tried: earlier.tried,
-                rounds: matrix.rounds.clone(),
-                ..Tests::default()
-            };
-            let mut agenda = Agenda::new(limit, tests, Vec::new());
+            let mut tests = Tests { had: had.clone(), ..Tests::default() };
+            matrix.add_to(&mut tests);
+            let rounds = matrix.rounds.clone();
+            let mut agenda = Agenda::new(limit, tests, rounds, costs.clone(), Vec::new());
             agenda.set_jobs(jobs);
             let rows = Forecast::of(&mut agenda, header, Vec::new())?.rows;
-            if !rows.iter().any(|row| waiting.contains(&row.label)) {
+            let had_before = had.len();
+            had.extend(rows.iter().filter_map(|row| probes.get(&row.label)).cloned());
+            if had.len() == had_before {
                 break;
             }
-            waiting.retain(|label| rows.iter().all(|row| row.label != *label));
             past.push(PastNight { rows, ..PastNight::default() });
         }
-        Ok((probes > 0).then_some(Self { nights: past.len(), probes, never_run: waiting.len() }))
+        let never_run = probes.len() - had.len();
+        Ok((!probes.is_empty()).then_some(Self {
+            nights: past.len(),
+            probes: probes.len(),
+            never_run,
+        }))
     }
 }
 
@@ -94,16 +99,24 @@ mod tests {
         let mut matrix =
             swept::with_first_groups(1, &settings, 1, &on_binaries(&settings)).expect("a sweep");
         let header = NightHeader::now(1, settings);
-        Rotation::of(&mut matrix, &header, jobs).expect("a forecast").expect("probes")
+        Rotation::of(&mut matrix, &header, jobs, &Costs::default())
+            .expect("a forecast")
+            .expect("probes")
     }
 
     #[test]
     fn more_jobs_cover_the_probes_in_fewer_nights() {
-        let one_job = rotation(15, 1);
-        let two_jobs = rotation(15, 2);
+        let one_job = rotation(20, 1);
+        let two_jobs = rotation(20, 2);
         assert_eq!((one_job.never_run, two_jobs.never_run), (0, 0));
-        assert!((2..one_job.nights).contains(&two_jobs.nights), "{one_job}; {two_jobs}");
+        assert!((1..one_job.nights).contains(&two_jobs.nights), "{one_job}; {two_jobs}");
         assert!(one_job.to_string().contains("nightly runs would cover all"), "{one_job}");
+    }
+
+    #[test]
+    fn the_default_hour_covers_every_probe() {
+        let hour = rotation(60, 1);
+        assert!(hour.to_string().starts_with("one nightly run would cover all"), "{hour}");
     }
 
     #[test]

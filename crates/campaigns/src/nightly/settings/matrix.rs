@@ -10,13 +10,13 @@
 //! with a high *gain*: their runs fail or reach something new. The same input gives the same order.
 //!
 //! The second is the sweep. A *sweep* is the default set of tests: *probes* (short runs that each
-//! aim at one mechanism) and *rounds* (runs that share a long-lived cluster). The standard test and
-//! the upgrade probes come first, then the other probes by how long ago they last ran, and then the
-//! remaining tests, such as random combinations.
+//! aim at one mechanism) and *rounds* (runs that share a long-lived cluster). The standard test comes
+//! first, then the probes by how long ago they last ran, and then the remaining tests, such as random
+//! combinations.
 
 use super::swept;
 use crate::{
-    agenda::{Group, Series, Test},
+    agenda::{Group, Series, Test, Tests},
     fuzz::{Impossible, is_upgrade},
     ledger::{Role, Skip, Skipped, Step},
 };
@@ -35,12 +35,10 @@ pub struct Matrix {
     pub cells: Vec<Cell>,
     /// The label of each test that cannot run, and the reason.
     pub impossible: Vec<(String, String)>,
-    /// The rounds that follow the cells, for each target that has any.
+    /// The rounds, for each target that has any.
     pub(crate) rounds: Vec<Series>,
     /// The purpose and target of each test, including the impossible ones, by label.
     steps: BTreeMap<String, Step>,
-    /// How often earlier nights ran each cell. Empty for a sweep.
-    tried: Tried,
     source: Source,
     /// The place in the sweep of each test that was possible when it was built, by label. The place
     /// decides the test's shard. Empty unless the source is a sweep.
@@ -124,6 +122,18 @@ impl Matrix {
         self.cells.iter().map(|it| Test { step: self.step_of(&it.label), cell: it.clone() })
     }
 
+    /// Adds its cells to the tests of an agenda.
+    pub(crate) fn add_to(&self, tests: &mut Tests) {
+        for test in self.tests() {
+            let is_probe = matches!(test.step.role, Role::Probe { .. });
+            if test.step.needs_verdict() || is_probe && is_upgrade(&test.cell.plan) {
+                tests.required.push(test);
+            } else {
+                tests.new.push(test);
+            }
+        }
+    }
+
     /// Returns the impossible runs.
     pub(crate) fn skipped(&self) -> impl Iterator<Item = Skipped> {
         self.impossible.iter().map(|(label, why)| self.skip(label, Skip::Impossible(why.clone())))
@@ -166,7 +176,6 @@ impl Matrix {
         if self.source == Source::Sweep {
             return;
         }
-        self.tried.clone_from(tried);
         self.cells = ordered(std::mem::take(&mut self.cells), seed, tried);
     }
 
@@ -182,11 +191,9 @@ impl Matrix {
         let has_rounds = !self.rounds.is_empty();
         // The key is (night of the last run, precedence). `None` sorts first, so probes that have
         // never run also lead.
-        self.cells.sort_by_cached_key(|Cell { label, plan, .. }| {
+        self.cells.sort_by_cached_key(|Cell { label, .. }| {
             match self.steps.get(label).map(|it| &it.role) {
                 Some(Role::StandardTest) => (None, None),
-                // A search cannot pass without it.
-                Some(Role::Probe { .. }) if is_upgrade(plan) => (None, None),
                 Some(Role::Probe { name }) => {
                     (last_run(label), has_rounds.then(|| swept::precedence(name)))
                 }
@@ -201,12 +208,6 @@ impl Matrix {
         }
         self.rounds.sort_by_cached_key(|series| series.waiting.back().and_then(last_run_of_group));
     }
-
-    /// Returns the bandit that picks the next cell. `gains` has the label and the gain, from 0 to
-    /// 1, of each cell that has already run tonight.
-    pub fn choice<'a>(&self, gains: impl Iterator<Item = (&'a str, f64)>) -> Choice {
-        Choice::after(self.cells.clone(), &self.tried, gains)
-    }
 }
 
 /// Orders cells as a night would run them if none gained anything. The seed decides between equals.
@@ -216,7 +217,7 @@ fn ordered(mut cells: Vec<Cell>, seed: u64, tried: &Tried) -> Vec<Cell> {
     cells.shuffle(&mut ChaCha8Rng::seed_from_u64(seed));
     let mut choice = Choice::after(cells, tried, std::iter::empty());
     let next = || {
-        let cell = choice.take_next(1, |_| true)?;
+        let cell = choice.take_next()?;
         choice.learn(&cell, 0.0);
         Some(cell)
     };

@@ -21,8 +21,9 @@ use std::path::Path;
 /// The name of the standard test in labels.
 pub const STANDARD_TEST: &str = "standard-test";
 
-/// The shortest time limits of which the quick and the whole self-test take less than a sixth.
-const QUICK_SELF_TEST_FROM_MS: u64 = 3_600_000;
+/// The shortest time limits that have the quick and the whole self-test. An hour needs its time for
+/// the probes.
+const QUICK_SELF_TEST_FROM_MS: u64 = 2 * 3_600_000;
 const WHOLE_SELF_TEST_FROM_MS: u64 = 3 * 3_600_000;
 /// The key of the bugs that were declared fixed. A journal has them beside the settings.
 const FIXED: &str = "fixed";

@@ -23,10 +23,12 @@ const RANDOM_CLUSTERS: u64 = 120;
 /// The groups of rounds for one cluster of each kind. More are planned when they are needed.
 const FIRST_GROUPS: u64 = 4;
 
-/// The standard tests of all targets share a quarter of the limit, and each has a length in this range.
-const STANDARD_DIVISOR: u64 = 4;
+/// The standard test lasts a twelfth of a target's time, so that rounds can begin early.
+const STANDARD_DIVISOR: u64 = 12;
 const STANDARD_SECONDS: (u64, u64) = (15, 300);
-/// The tests of the user's client on all targets share another quarter.
+/// It needs this long for all its parts, which it gets unless that is over a quarter of the time.
+const WHOLE_STANDARD_SECONDS: u64 = 60;
+/// The tests of the user's client on all targets last a quarter of the limit.
 const CLIENT_DIVISOR: u64 = 4;
 
 /// Returns the rounds, and the cells in an order in which neighbours can share a cluster.
@@ -120,8 +122,9 @@ fn client_tests(
 }
 
 fn standard_test(settings: &NightSettings, seed: u64, space: &Space) -> Result<Plan, PlanError> {
-    let share_s = settings.budget.ms / 1_000 / STANDARD_DIVISOR / settings.targets.len() as u64;
-    let time_ms = share_s.clamp(STANDARD_SECONDS.0, STANDARD_SECONDS.1) * 1_000;
+    let target_s = settings.budget.ms / 1_000 / settings.targets.len() as u64;
+    let length_s = (target_s / STANDARD_DIVISOR).max(WHOLE_STANDARD_SECONDS.min(target_s / 4));
+    let time_ms = length_s.clamp(STANDARD_SECONDS.0, STANDARD_SECONDS.1) * 1_000;
     let mut config = Config { seed, time_ms, target: space.target.clone(), ..Config::default() };
     if !config.allows_standard_test() {
         return Err(PlanError::Config("the standard test needs a cluster of its own".into()));

@@ -102,7 +102,6 @@ impl Triage {
     }
 
     /// Returns true if questions follow the bugs of a saved plan, so that it need not run as a test.
-    #[expect(dead_code, reason = "the agenda still runs every saved plan")]
     pub fn covers(&self, saved_plan: &str, results: &Results, targets: &Targets) -> bool {
         let has_case = |bug: &Bug| !self.cases.of_bug(bug, results, targets).is_empty();
         let followed = results.store.bugs.of_plan(saved_plan).filter(|bug| bug.is_followed());

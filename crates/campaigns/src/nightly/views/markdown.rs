@@ -50,6 +50,7 @@ pub fn text(summary: &Summary) -> String {
     warnings(summary, &mut text);
     known_issues(&summary.known_issues, &mut text);
     runs(summary, &mut text);
+    probes(summary, &mut text);
     gaps(summary, &mut text);
     trend(&summary.trend, &mut text);
     text
@@ -229,6 +230,19 @@ fn runs(summary: &Summary, text: &mut String) {
 /// Returns the cells of throughput, longest gap and time to check.
 fn figures(values: [Option<f64>; 3]) -> String {
     values.map(|value| value.map_or_else(String::new, |it| format!("{it:.0}"))).join(" | ")
+}
+
+fn probes(summary: &Summary, text: &mut String) {
+    for coverage in &summary.probes {
+        let target = inline(&coverage.target);
+        let build = summary.build_of(&target);
+        let _ = writeln!(text, "## Probes of {target}\n\n{build} {}.\n", coverage.counts());
+        for (title, names) in coverage.lists() {
+            let names: Vec<String> = names.iter().map(|name| inline(name)).collect();
+            let _ = writeln!(text, "- {}", listed(title, &names, ", "));
+        }
+        text.push('\n');
+    }
 }
 
 fn gaps(summary: &Summary, text: &mut String) {

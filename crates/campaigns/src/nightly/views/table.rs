@@ -10,7 +10,7 @@ use crate::{
     nightly::records::{
         bugs::{BugView, State},
         folders,
-        summary::Summary,
+        summary::{Summary, probes},
         trust,
     },
 };
@@ -57,6 +57,13 @@ pub fn lines(summary: &Summary, night: &Path, form: Form) -> Vec<String> {
     page.text("known", &summary.known().map(name).collect::<Vec<_>>().join(", "));
     page.text("time", &time_lines::spent(summary));
     page.text("rounds", &time_lines::rounds_ran(summary).unwrap_or_default());
+    for coverage in &summary.probes {
+        let build = summary.build_of(&coverage.target);
+        page.text("probes", &format!("{build} {}.", coverage.counts()));
+        if !coverage.lacks.is_empty() {
+            page.text("lacks", &probes::joined(&coverage.lacks));
+        }
+    }
     for (number, build) in summary.builds.iter().enumerate() {
         page.text(if number == 0 { "builds" } else { "" }, &build.to_string());
     }

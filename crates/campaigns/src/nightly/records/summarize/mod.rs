@@ -6,6 +6,7 @@
 //! reach, such as a write at a paused leader.
 
 pub mod goals;
+pub mod probes;
 mod situations;
 
 use super::{
@@ -69,6 +70,7 @@ pub fn summary(results: &Results) -> Summary {
         notes,
         not_run: possible.map(|step| step.label.clone()).collect(),
         impossible: skipped.iter().filter_map(impossible).collect(),
+        probes: probes::coverage(results, &skipped),
         skipped,
         never_reached: situations::never_reached(&journal.rows),
         missed_within_reach: situations::missed_within_reach(&journal.rows, matrix),
@@ -97,7 +99,7 @@ fn skipped_steps(results: &Results) -> Vec<Skipped> {
     all.extend(results.journal.rows.iter().filter_map(|row| ruled_out(row, results)));
     // A resumed run divides its time anew, so these steps may still run.
     if results.journal.over.is_none() {
-        all.retain(|step| !matches!(step.reason, Skip::NoTime | Skip::NoShare));
+        all.retain(|step| step.reason != Skip::NoTime);
     }
     all
 }

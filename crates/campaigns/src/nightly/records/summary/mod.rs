@@ -10,6 +10,7 @@
 pub mod found;
 pub mod history;
 mod migrate;
+pub mod probes;
 pub mod time_spent;
 pub mod times_shown;
 pub mod trend;
@@ -30,6 +31,7 @@ use histories::Shard;
 use history::TestHistory;
 use judge::{RunVerdict, coverage::Sometimes};
 use plan::config::ServerSetting;
+use probes::ProbeCoverage;
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
 use serde::{Deserialize, Serialize};
 use std::{
@@ -99,6 +101,9 @@ pub struct Summary {
     /// The steps that did not run, each with its reason.
     #[serde(default)]
     pub skipped: Vec<Skipped>,
+    /// The probes that the build of each target has had, also in earlier nights.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub probes: Vec<ProbeCoverage>,
     /// The labels of the skipped steps that could have run.
     pub not_run: Vec<String>,
     /// Combinations that no run can have.
@@ -299,6 +304,14 @@ impl Summary {
             .filter(|skipped| skipped.step.is_new_test() && !skipped.reason.is_impossible())
             .count();
         (left > 0).then(|| format!("{rounds}{ran} of {} plans ran", ran + left))
+    }
+
+    /// Names the build of a target at the start of a sentence.
+    pub fn build_of(&self, target: &str) -> String {
+        match self.settings.targets.len() {
+            1 => "This build".into(),
+            _ => format!("The build of {target}"),
+        }
     }
 
     /// Returns the rows that have no verdict, except those that were retried.

@@ -100,6 +100,8 @@ pub fn with_text(text: &str) -> Summary {
     let reasons = [Skip::NoTime, Skip::Unusable(text.into()), Skip::Impossible(text.into())];
     summary.skipped = reasons.map(|it| skipped(text, it)).into();
     summary.notes = vec![text.into()];
+    let lacks = [text.to_owned()].into();
+    summary.probes = vec![ProbeCoverage { target: text.into(), lacks, ..ProbeCoverage::default() }];
     summary.builds = vec![Build::reported("tikv", text, "")];
     summary.interrupted = vec![text.into()];
     let (name, command, last) = (text.into(), text.into(), Some(text.into()));
@@ -192,10 +194,8 @@ fn situations_that_no_run_reached_are_listed() {
 fn cells_are_counted_without_earlier_failures() {
     let passed = row("self-test-1", StepReason::SelfTest, RunOutcome::Valid, Some(0));
     let mut night = summary(vec![passed, row("a", StepReason::Matrix, RunOutcome::Valid, Some(0))]);
-    let again = Skipped {
-        step: Role::EarlierFailure { issue: None }.into(),
-        ..skipped("c", Skip::NoShare)
-    };
+    let again =
+        Skipped { step: Role::EarlierFailure { issue: None }.into(), ..skipped("c", Skip::NoTime) };
     night.skipped = vec![skipped("b", Skip::NoTime), again.clone(), skipped("d", Skip::GaveUp)];
     assert_eq!(night.cells_ran().as_deref(), Some("1 of 3 plans ran"));
     night.skipped = vec![again, skipped("e", Skip::Impossible(String::new()))];

@@ -102,7 +102,7 @@ fn even_the_shortest_run_under_faults_requires_a_whole_pause_and_a_whole_kill() 
 }
 
 #[test]
-fn they_follow_the_standard_test_whatever_the_limit() {
+fn they_run_whatever_the_limit() {
     for limit_s in [20, 150, 900] {
         let settings = settings(limit_s);
         let mut matrix = swept::of(&settings, 1, &on_embedded(&settings)).expect("a sweep");
@@ -112,9 +112,9 @@ fn they_follow_the_standard_test_whatever_the_limit() {
         let forecast = Forecast::of(&mut agenda, &header, Vec::new()).expect("a forecast");
         let tests = forecast.turns.into_iter().map(|turn| turn.test);
         let tests: Vec<Test> =
-            tests.skip_while(|test| test.step.role == Role::StandardTest).collect();
-        assert_eq!(names(&tests[..4]), ALL, "{limit_s} s");
-        for test in &tests[..4] {
+            tests.filter(|test| matches!(test.step.role, Role::ClientTest { .. })).collect();
+        assert_eq!(names(&tests), ALL, "{limit_s} s");
+        for test in &tests {
             assert_eq!(test.cell.plan.config.workload.client_command, settings.client_program());
         }
         assert!(!format!("{:?}", settings.hidden()).contains("secret"));

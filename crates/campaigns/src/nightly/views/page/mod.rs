@@ -21,7 +21,7 @@ use crate::{
                 newest_first,
                 past::{PastNight, RECENT_NIGHTS},
             },
-            summary::{self, Summary},
+            summary::{self, Summary, probes::joined},
             trust,
         },
     },
@@ -53,6 +53,7 @@ pub fn html(summary: &Summary, past: &[PastNight], folder: &Path, reader: Reader
             (warnings(summary))
             (grid::tests_by_nights(nights, places))
             (trends::all(nights))
+            (probes(summary))
             (grid::untested(summary, nights))
         }
     };
@@ -93,6 +94,14 @@ fn warnings(summary: &Summary) -> Html {
             code { (warned.place) }
             @if !warned.first.advice.is_empty() { p.dim { (warned.first.advice) } }
         } } }
+    } } }
+}
+
+fn probes(summary: &Summary) -> Html {
+    html! { @for coverage in &summary.probes { section {
+        h2 { "Probes of " (coverage.target) }
+        p { (summary.build_of(&coverage.target)) " " (coverage.counts()) "." }
+        ul { @for (title, names) in coverage.lists() { li { (title) ": " (joined(names)) } } }
     } } }
 }
 
