@@ -145,9 +145,10 @@ impl Evidence<'_> {
             && let Some(component) = trigger.component()
         {
             let is_direct = self.is_seen(trigger) || component == Component::SplitsAndMerges;
-            // A decided cause has already cleared the rivals.
-            let is_clear =
-                (is_direct && !self.has_rival(trigger)) || self.trigger_of_cause() == Some(trigger);
+            // A decided cause has already cleared the rivals, unless the runs name another component.
+            let is_proved =
+                self.trigger_of_cause() == Some(trigger) && self.failures.component().is_none();
+            let is_clear = is_proved || (is_direct && !self.has_rival(trigger));
             return (is_clear || self.failures.component() == Some(component)).then_some(component);
         }
         let Some(shrunk) = self.shrunk else { return self.failures.component() };

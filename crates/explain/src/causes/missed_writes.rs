@@ -4,6 +4,7 @@
 //! The path begins with the request that carried the write, and ends when a replica is first seen
 //! to lack it. Evidence then clears parts of the path:
 //!
+//! - A breach of Raft's rules explains the loss, whatever else has happened.
 //! - A write that any replica has held was not lost in flight.
 //! - What preceded a replica's last correct read did not damage its copy.
 //! - A snapshot replaces a copy, so earlier events matter only on its sender, and not even there if
@@ -13,6 +14,10 @@
 
 use crate::{
     Cause, Mechanism,
+    causes::{
+        blame::{Blame, Ground},
+        circumstance::{Circumstances, Fact, Side},
+    },
     scene::{Request, SLACK_NS, Scene, Sighting},
     timeline::{Event, Kind, Role},
 };
@@ -145,12 +150,21 @@ impl<'a> MissedWrite<'a> {
             return BTreeSet::new();
         };
         let has_other_writer = write.store() != Some(reader);
+        if let Some(breach) = self.breach_of_raft(scene) {
+            return BTreeSet::from([breach]);
+        }
         if has_other_writer && read.role() == Some(Role::StaleLeader) {
             return BTreeSet::from([Mechanism::FormerLeader]);
         }
         let sent_ns = self.flights.iter().map(|flight| *flight.during.start()).min();
         let sent_ns = sent_ns.unwrap_or(write.invoke_ns);
         let mut suspects = self.of_copy(scene, reader, sent_ns);
+        // A follower may only have been behind, whatever has happened to its copy.
+        let is_follower = matches!(read.role(), Some(Role::Follower | Role::Learner));
+        let may_be_damaged = suspects.iter().any(|suspect| !suspect.is_routine());
+        if is_follower && may_be_damaged && self.other_copies(scene).is_empty() {
+            suspects.insert(Mechanism::FollowerRead);
+        }
         let has_happened = |store, kind| {
             let since_write = sent_ns..=read.end_ns;
             scene.possible_events((store, kind), since_write, &self.sighting).len() > 0
@@ -178,6 +192,19 @@ impl<'a> MissedWrite<'a> {
         suspects
     }
 
+    fn breach_of_raft(&self, scene: &Scene<'_>) -> Option<Mechanism> {
+        let circumstances = Circumstances::of(scene, &self.sighting);
+        match Blame::of(scene, &self.sighting, &circumstances, true)?.ground {
+            Ground::SharedTerm(_) | Ground::ElectedAlone(_) | Ground::UnsafeVote(_) => {
+                Some(Mechanism::WrongElection)
+            }
+            Ground::Authority((Fact::Alone | Fact::Role(_), Side::Write)) => {
+                Some(Mechanism::WriteWithoutMajority)
+            }
+            _ => None,
+        }
+    }
+
     /// What happened to the write's region between its request and the response.
     fn in_flight(&self, scene: &Scene<'_>, write: &Request<'_>) -> BTreeSet<Mechanism> {
         let own = self.flight_of_operation(scene, write);
@@ -189,9 +216,6 @@ impl<'a> MissedWrite<'a> {
                     suspects.insert(mechanism);
                 }
             }
-        }
-        if write.role() == Some(Role::StaleLeader) {
-            suspects.insert(Mechanism::WriteDuringLeaderChange);
         }
         suspects
     }

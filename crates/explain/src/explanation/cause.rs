@@ -15,7 +15,7 @@ pub enum Mechanism {
     WriteDuringSplit,
     /// The same with a merge, or its rollback.
     WriteDuringMerge,
-    /// The write's store stepped down before it responded, or had been replaced already.
+    /// The write's store stepped down before it responded.
     WriteDuringLeaderChange,
     /// The write's store applied a membership change before it responded.
     WriteDuringMembershipChange,
@@ -31,6 +31,12 @@ pub enum Mechanism {
     AfterLeaderChange,
     /// A replaced leader served the read.
     FormerLeader,
+    /// A follower served the read, and its copy is not known to differ from the others.
+    FollowerRead,
+    /// The write's store had been replaced, or a majority of the replicas was down.
+    WriteWithoutMajority,
+    /// A leader was elected against the rules of Raft between the write and the read.
+    WrongElection,
 }
 
 /// The mechanism of a failure, or those that the evidence leaves open.
@@ -54,7 +60,10 @@ impl Mechanism {
             }
             Self::AfterSnapshot => Some(Trigger::Snapshot),
             Self::AfterRestart => Some(Trigger::Restart),
-            Self::WriteDuringMembershipChange => None,
+            Self::WriteDuringMembershipChange
+            | Self::FollowerRead
+            | Self::WriteWithoutMajority
+            | Self::WrongElection => None,
         }
     }
 
@@ -71,6 +80,9 @@ impl Mechanism {
             Self::AfterSplit => "after-split",
             Self::AfterLeaderChange => "after-leader-change",
             Self::FormerLeader => "former-leader",
+            Self::FollowerRead => "follower-read",
+            Self::WriteWithoutMajority => "write-without-majority",
+            Self::WrongElection => "wrong-election",
         }
     }
 
@@ -140,6 +152,9 @@ impl fmt::Display for Mechanism {
             Self::AfterSplit => "the wrong replica had applied a split since the write",
             Self::AfterLeaderChange => "the wrong replica had become leader since the write",
             Self::FormerLeader => "a former leader served the read",
+            Self::FollowerRead => "a follower served the read",
+            Self::WriteWithoutMajority => "a leader without a majority acknowledged the write",
+            Self::WrongElection => "a leader was elected against the rules of Raft",
         })
     }
 }
