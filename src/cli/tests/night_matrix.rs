@@ -8,7 +8,7 @@ use campaigns::{
     CampaignError,
     nightly::{
         self, NightSettings,
-        matrix::{Matrix, Tried},
+        matrix::{Choice, Matrix, Tried},
         replay_flags,
     },
 };
@@ -104,9 +104,9 @@ fn a_value_whose_runs_still_gain_something_comes_again_sooner() {
     let nemeses = &settings.nemeses;
     let split = nemeses.iter().position(|name| name == "split").expect("a nemesis");
     let times_of_split = |gain: f64| {
-        let mut choice = matrix.choice(std::iter::empty());
+        let mut choice = Choice::after(matrix.cells.clone(), &Tried::new(), std::iter::empty());
         let mut next = || {
-            let cell = choice.take_next(1, |_| true).expect("more cells");
+            let cell = choice.take_next().expect("more cells");
             let is_split = cell.place[1] == split;
             choice.learn(&cell, if is_split { gain } else { 0.0 });
             is_split

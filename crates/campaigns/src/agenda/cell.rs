@@ -87,7 +87,7 @@ impl Rank<'_> {
 
 impl Choice {
     /// Begins to choose from cells, given what some of them gained already, by label.
-    pub(crate) fn after<'a>(
+    pub fn after<'a>(
         cells: Vec<Cell>,
         tried: &Tried,
         gains: impl Iterator<Item = (&'a str, f64)>,
