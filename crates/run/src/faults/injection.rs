@@ -3,7 +3,7 @@
 use crate::{
     observers::memberships::Memberships,
     recording::Recording,
-    stage::{COUNT_WITHIN, ClusterUnderTest, Stage},
+    stage::{COUNT_AFTER_LOSS_WITHIN, COUNT_WITHIN, ClusterUnderTest, Stage},
     workers::{Chasers, OldRoutes, Workers, counting},
 };
 use client::DirectClient;
@@ -38,7 +38,9 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
             let atomic = Workload::contended(&config);
             let connect =
                 move |is_atomic| cluster.direct_library(if is_atomic { &atomic } else { &config });
+            let watched = Arc::clone(&self.cluster);
             Arc::new(PauseClients {
+                has_lost_server: Box::new(move || watched.lost().is_some()),
                 chasers: plan.has_chasers().then(|| Chasers::new(workers, connect)),
                 old_routes: OldRoutes::new(workers, if is_program { 1 } else { REQUESTS_EACH }),
                 counted_pause: plan.counted_pause(),
@@ -71,6 +73,7 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
 }
 
 struct PauseClients {
+    has_lost_server: Box<dyn Fn() -> bool + Send + Sync>,
     chasers: Option<Arc<Chasers>>,
     /// They stand in for the chasers, which need the default workload.
     old_routes: OldRoutes,
@@ -105,7 +108,10 @@ impl PauseHooks for PauseClients {
         async move {
             if self.counted_pause == Some(fault) {
                 let (range, mut client) = (&self.range, self.recording.client());
-                let timeouts = (self.page_timeout, COUNT_WITHIN);
+                // A crash on top of the pause can leave no majority, and waiting would not help.
+                let within =
+                    if (self.has_lost_server)() { COUNT_AFTER_LOSS_WITHIN } else { COUNT_WITHIN };
+                let timeouts = (self.page_timeout, within);
                 counting::count_and_undo(range, &self.counter, &mut client, timeouts).await;
             }
             if had_leader && self.chasers.is_none() {

@@ -6,17 +6,13 @@ use super::activity::Worked;
 use crate::{
     RunError,
     observers::{liveness::Monitor, mvcc_dump},
-    stage::{COUNT_WITHIN, session::Session},
+    stage::{COUNT_AFTER_LOSS_WITHIN, COUNT_WITHIN, session::Session},
 };
 use evidence::records::ending::Unhealthy;
 use histories::jsonl::Text;
 use nemesis::awake::Instant;
-use std::time::Duration;
 use targets::{observe::observed_cluster::ObservedCluster, under_test::UnderTest};
 use tokio::sync::watch;
-
-/// The time for counting once a process of the cluster has ended by itself and stays down.
-const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
 
 impl Session<'_> {
     /// Loads the keys. Returns the result of the work if it cannot begin, because the client failed

@@ -45,6 +45,8 @@ use workload::Workload;
 
 /// The time in which the keys must be counted.
 pub(crate) const COUNT_WITHIN: Duration = Duration::from_mins(1);
+/// The time for counting once a process of the cluster has ended by itself and stays down.
+pub(crate) const COUNT_AFTER_LOSS_WITHIN: Duration = Duration::from_secs(10);
 /// The time for each step in preparing local servers with short timers. It is several times what
 /// a busy machine needs, and leaves a search its time if a cluster stalls at the start.
 const OWN_CLUSTER_READY_WITHIN: Duration = Duration::from_mins(2);
