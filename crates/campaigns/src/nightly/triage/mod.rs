@@ -122,7 +122,7 @@ impl Triage {
     ) -> Result<Option<String>, CampaignError> {
         let began = Instant::now();
         let Some((case, work)) = self.next_work(question, &results.lock(), targets) else {
-            return Ok(Some(triage_lines::of_needless_step(&question.title)));
+            return Ok(Some(triage_lines::of_needless_step(&question.bug)));
         };
         let mut result = case.first_result(Some(question.kind));
         results.lock().journal.begun(&result.label)?;

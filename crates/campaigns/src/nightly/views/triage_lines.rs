@@ -25,16 +25,17 @@ pub fn of_step(step: &Triaged, bug: Option<&Bug>) -> String {
         (None, Some(bug)) => progress(step, bug),
         (None, None) => "its record is gone".into(),
     };
-    step_line(step.seconds, &step.title, &progress)
+    step_line(step.seconds, &step.key, &progress)
 }
 
 /// Returns the line about a step whose question a test has answered meanwhile.
-pub fn of_needless_step(title: &str) -> String {
-    step_line(0.0, title, "a test has answered this question")
+pub fn of_needless_step(key: &str) -> String {
+    step_line(0.0, key, "a test has answered this question")
 }
 
-fn step_line(seconds: f64, title: &str, progress: &str) -> String {
-    format!("{:8}{seconds:>4.0} s  {title}: {progress}", "triage")
+/// Bugs with different causes can have one title, so the line has the bug's key.
+fn step_line(seconds: f64, key: &str, progress: &str) -> String {
+    format!("{:8}{seconds:>4.0} s  {key}: {progress}", "triage")
 }
 
 /// Returns the counts of the step's question so far.
