@@ -154,7 +154,10 @@ impl Sought {
         if self.is_shown_by(attempt) {
             return Validity::Invalid;
         }
-        match standing(findings) {
+        // A plan that is cut at its failure is small on every build, so its passes stay comparable.
+        let mut doubts = findings.clone();
+        doubts.retain(|finding| !judged.is_only_about_size(finding));
+        match standing(&doubts) {
             Standing::Valid | Standing::Known if is_complete_without_symptom => Validity::Valid,
             _ => Validity::Unknown,
         }

@@ -7,17 +7,32 @@
 //! - A *read path* is one of the ways in which TiDB and BR read from TiKV, such as the coprocessor.
 
 use super::Verdict;
-use crate::{checks::requests, measurements::traffic::Served};
+use crate::{
+    checks::{requests, vacuity},
+    measurements::traffic::Served,
+};
 use evidence::records::{
     audit,
     observers::{CHANGE_FEED, ObserverReport, RAFT_FAULTS, READ_PATHS},
 };
-use findings::Severity;
+use findings::{Finding, Kind, Severity};
+
+/// The successes, after loading the keys, that show that the clients were served.
+const SERVED_MIN: u64 = 30;
 
 impl Verdict {
     /// Returns false if a round's audit ended with a discrepancy, even one that is only a warning.
     pub fn came_to_rest(&self) -> bool {
         self.reports.audit.as_ref().is_none_or(|report| !report.has_discrepancy)
+    }
+
+    /// Returns true if a finding only says that the run was small: it had fewer successes than a test
+    /// needs, or did not use one of its modes. A run whose clients were hardly served is not small.
+    pub fn is_only_about_size(&self, finding: &Finding) -> bool {
+        let checks = [vacuity::TRAFFIC.name, vacuity::MODES.name];
+        let is_about_size = finding.kind == Kind::Vacuous && checks.contains(&&*finding.check);
+        let successes: u64 = self.after_load().values().map(|counts| counts.ok).sum();
+        is_about_size && successes >= SERVED_MIN
     }
 
     /// Says why a required audit decided nothing: no part examined anything, or one ended without a

@@ -126,3 +126,20 @@ fn a_failure_with_another_cause_neither_repeats_a_named_one_nor_clears_it() {
         [Validity::Invalid, Validity::Invalid, Validity::Unknown]
     );
 }
+
+#[test]
+fn a_small_run_is_a_pass_only_if_its_clients_were_served_and_its_faults_took_effect() {
+    let stale = found(Kind::OldValue, judge::OPERATIONS, "a");
+    let sought = Sought::of(&run_with(&[stale])).expect("a failure");
+    for (check, successes, expected) in [
+        ("traffic", 106, Validity::Valid),
+        ("modes", 106, Validity::Valid),
+        ("faults", 106, Validity::Unknown),
+        ("traffic", 3, Validity::Unknown),
+    ] {
+        let mut small = attempt(&[found(Kind::Vacuous, check, "")]);
+        let run = small.judged.as_mut().expect("a verdict");
+        run.workload.operations.entry("txn".into()).or_default().ok = successes;
+        assert_eq!(sought.answer(&small), expected, "{check}, {successes}");
+    }
+}
