@@ -68,6 +68,10 @@ impl Case {
     pub fn open(&self, baseline: Option<&OnBaseline>) -> Vec<Open> {
         let mut all = self.unanswered(baseline);
         all.retain(|open| !self.steps_of(open.kind).any(Triaged::ends_question));
+        // The proof of a fix closes the bug, and the baseline's answer then matters no more.
+        if all.iter().any(|open| open.kind == QuestionKind::IsFixed) {
+            all.retain(|open| open.kind != QuestionKind::InBaseline);
+        }
         if all.len() > 1 {
             all.retain(|open| open.kind != QuestionKind::CanBeSmaller);
         }

@@ -111,6 +111,16 @@ fn a_bug_is_confirmed_then_compared_then_shrunk_and_later_proved_fixed() {
 }
 
 #[test]
+fn the_baseline_waits_while_a_fix_is_being_proved() {
+    let mut case = new_bug();
+    work(&mut case, Runs::ONE_FAILURE, 3);
+    let mut case = next_night(case, "b");
+    work(&mut case, Runs::ONE_PASS, 1);
+    let open = case.open(Some(&OnBaseline::default()));
+    assert_eq!(Vec::from_iter(open.iter().map(|open| open.kind)), [IsFixed]);
+}
+
+#[test]
 fn the_runs_on_the_baseline_go_on_in_the_next_night() {
     let mut case = new_bug();
     work(&mut case, Runs::ONE_FAILURE, 6);
