@@ -50,7 +50,7 @@ pub struct FuzzArgs {
     #[arg(value_parser = clap::builder::PossibleValuesParser::new(probe_names()))]
     pub probe: Vec<String>,
     /// Number of clusters that run at once; allow two cores for each (--target binaries) [default: as
-    /// many as the idle cores and the memory allow, up to 8]
+    /// many as fit]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
     pub jobs: Option<u32>,
     /// Known bugs that this build fixes, separated by commas: run their plans first, and fail if one
