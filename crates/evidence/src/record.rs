@@ -80,6 +80,8 @@ impl Promise {
     pub const REPLICA_COMPARISON: Self = Self("replica-comparison");
     /// Raw reads that went to followers.
     pub const FOLLOWER_READS: Self = Self("follower-reads");
+    /// A store's GC may wait between reading a key and writing, for a rate limit or a stall.
+    pub const SLOW_GC: Self = Self("slow-gc");
     /// The timestamps that PD gave out.
     pub const TIMESTAMPS: Self = Self("timestamps");
     /// The recovery of a simulated cluster.

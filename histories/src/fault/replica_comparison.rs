@@ -40,6 +40,9 @@ pub struct ReplicaDifference {
     pub leader: u64,
     /// Each store that responded, and its response. Long values are cut.
     pub replicas: Vec<(u64, ReplicaEntry)>,
+    /// When the comparison began, if clients were still working.
+    #[serde(rename = "at-ns", skip_serializing_if = "Option::is_none", default)]
+    pub at_ns: Option<u64>,
 }
 
 /// The state of a key on one replica.

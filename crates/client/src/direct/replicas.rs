@@ -18,8 +18,6 @@ use proto::{
 };
 use std::{collections::BTreeMap, time::Duration};
 
-const SCAN_TIMEOUT: Duration = Duration::from_secs(5);
-
 /// A request for a page from every replica.
 #[derive(Debug, Clone)]
 pub struct ReplicaScan {
@@ -31,6 +29,8 @@ pub struct ReplicaScan {
     pub end: Key,
     /// The largest number of entries from one replica.
     pub limit: u32,
+    /// The time for which a replica's response is awaited.
+    pub within: Duration,
 }
 
 /// The responses of the replicas of one region.
@@ -157,7 +157,7 @@ impl DirectClient {
                 Refusal::of(region_error, &mut message)
             },
         );
-        let Ok(response) = tokio::time::timeout(SCAN_TIMEOUT, attempt).await else {
+        let Ok(response) = tokio::time::timeout(scan.within, attempt).await else {
             return Err(ClientError::new(Cause::Deadline, "no response"));
         };
         response?.2.into_iter().map(entry).collect()

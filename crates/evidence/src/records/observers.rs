@@ -105,6 +105,9 @@ pub struct Restore {
     pub gc_fences: Vec<(Text, u64)>,
     /// The keys that pipelined transactions still locked, each with its start timestamp.
     pub flushed_locks: Vec<(Text, u64)>,
+    /// True for a restore from a log backup.
+    #[serde(default)]
+    pub is_from_log: bool,
 }
 
 impl Record for Restore {

@@ -164,7 +164,8 @@ mod tests {
             it => ReplicaEntry::Value(Text(vec![it as u8])),
         };
         let replicas = (1..).zip(copies.chars().map(entry)).collect();
-        let difference = ReplicaDifference { region: 1, key: Text(vec![]), leader: 1, replicas };
+        let difference =
+            ReplicaDifference { region: 1, key: Text(vec![]), leader: 1, replicas, at_ns: None };
         let writes = writes.iter().map(|&(value, invoke_ns, acknowledged_ns)| CopiedWrite {
             operation: 0,
             invoke_ns,

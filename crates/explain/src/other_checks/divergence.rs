@@ -1,5 +1,5 @@
 //! Explains replicas that hold different data. The history decides which copies are wrong
-//! ([`Copies`]). They are compared with the others as if they had been read at the end of the run.
+//! ([`Copies`]). They are compared with the others as if a client had read them.
 
 use super::{
     checksum,
@@ -103,9 +103,10 @@ fn of_keys<'a>(
 ) {
     let case = scene.case;
     let traces: BTreeMap<&[u8], _> = case.traces.iter().map(|it| (it.key, it)).collect();
-    let all = comparison.differences.iter();
-    let all: Vec<_> =
-        all.map(|it| Copies::of(scene, traces.get(&it.key.0[..]).copied(), it, u64::MAX)).collect();
+    let copies = |it: &'a ReplicaDifference| {
+        Copies::of(scene, traces.get(&it.key.0[..]).copied(), it, it.at_ns.unwrap_or(u64::MAX))
+    };
+    let all: Vec<_> = comparison.differences.iter().map(copies).collect();
     // The example has the commonest wrong copies. A write before the first crash shows how it began.
     let is_late = |it: &Copies<'_>| {
         it.last.as_ref().zip(crashed_ns).is_some_and(|(write, ns)| write.0.invoke_ns > ns)

@@ -6,6 +6,7 @@ pub mod change_feed;
 pub(crate) mod check;
 pub(crate) mod claim;
 pub mod client;
+pub(crate) mod deleted_keys;
 pub(crate) mod early_stop;
 pub(crate) mod end;
 pub(crate) mod exits;
@@ -18,6 +19,7 @@ mod key_count;
 mod key_kind;
 mod list;
 pub mod lock_waits;
+pub(crate) mod log_backup;
 pub mod majority;
 pub(crate) mod observers;
 mod operation_kinds;
@@ -69,6 +71,7 @@ check_list! {
         vacuity::MODES;
         replicas::ReplicaCheck::default()
             => replica_comparison: Option<ReplicaComparison> as "replica-comparison";
+        deleted_keys::DeletedKeyCheck::default();
         interleavings::InterleavingFinder::of(header)
             => interleavings: Option<search_report::Interleavings> as "interleavings";
         admin::AdminCheck::of(header);
@@ -76,6 +79,7 @@ check_list! {
             => raft_faults: Option<ObserverReport> as "raft-faults";
         observers::ReportFinder::of_read_paths(header)
             => read_paths: Option<ObserverReport> as "read-paths";
+        log_backup::LogBackupCheck::of(header);
         range_deletes::RangeDeleteCheck::default();
         lock_waits::LockWaitCheck::default()
             => lock_waits: Option<lock_waits::LockWaits> as "lock-waits";

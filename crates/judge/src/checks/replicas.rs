@@ -1,18 +1,18 @@
-//! Checks the comparison of replicas after healing.
+//! Checks the comparisons of replicas: the one after healing, and those while the clients worked.
 //!
 //! Replicas that differ make a run invalid, and a replica or range that was not compared makes it
 //! unknown at best.
 
 use crate::{
     checks::{
-        check::{Check, Outcome, announced, missing},
+        check::{Check, Outcome, SoFar, announced, missing},
         claim::{Claim, Premise},
         facts::Facts,
     },
     reading::EventReader,
     report::{Report, RunPart},
 };
-use evidence::{Header, MalformedRecord, Promise, quoted};
+use evidence::{Header, MalformedRecord, Promise, Record, quoted, records::replicas::ReplicaWatch};
 use findings::{Finding, Kind};
 use histories::{
     Attempt, EventRef, FaultStep,
@@ -26,6 +26,22 @@ const NAME: &str = "replicas";
 pub(crate) struct ReplicaCheck {
     comparison: Option<ReplicaComparison>,
     is_damaged: bool,
+    watched: ReplicaWatch,
+}
+
+impl ReplicaCheck {
+    /// The comparison after healing, with the keys that differed only before it.
+    fn all_differences(&self) -> Option<ReplicaComparison> {
+        let mut all = self.comparison.clone();
+        for earlier in &self.watched.differences {
+            let all = all.get_or_insert_default();
+            if all.differences.iter().all(|it| it.key != earlier.key) {
+                all.differing_keys = all.differing_keys.saturating_add(1);
+                all.differences.push(earlier.clone());
+            }
+        }
+        all
+    }
 }
 
 impl EventReader for ReplicaCheck {
@@ -34,6 +50,11 @@ impl EventReader for ReplicaCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
+        if let Some(ReplicaWatch { replicas, differences }) = evidence::read(event)? {
+            self.watched.replicas = self.watched.replicas.saturating_add(replicas);
+            self.watched.differences.extend(differences);
+            self.watched.differences.truncate(ReplicaComparison::LISTED_MAX);
+        }
         let Some(step) = event.observed(&FaultStep::ReplicaComparison) else { return Ok(()) };
         let Some(mut comparison) = step.get(field::COMPARISON) else {
             self.is_damaged = true;
@@ -58,10 +79,21 @@ impl Check for ReplicaCheck {
         announced(header, Promise::REPLICA_COMPARISON, "the comparison of replicas")
     }
 
+    fn so_far(&mut self) -> Option<SoFar<Self>> {
+        Some(SoFar::Findings(self.all_differences().iter().filter_map(divergence).collect()))
+    }
+
     fn finish(self, facts: &Facts<'_>) -> Outcome<Self::Report> {
-        let Self { comparison, is_damaged } = self;
+        let comparison = self.all_differences();
         let mut outcome = comparison.as_ref().map_or_default(|compared| outcome(compared, facts));
-        if is_damaged {
+        if self.comparison.is_some() {
+            outcome = outcome.covering("replicas during the run", self.watched.replicas);
+        }
+        if facts.header.promises(ReplicaWatch::PROMISE) && self.watched.replicas == 0 {
+            let gap = missing("no replicas were compared while the clients worked");
+            outcome.claims.push(Claim::new(gap, [Premise::FullLength, Premise::FINAL_READS]));
+        }
+        if self.is_damaged {
             outcome.findings.push(missing("a comparison of replicas is malformed"));
         }
         outcome.with_report(comparison)
@@ -114,4 +146,38 @@ pub(crate) fn divergence(comparison: &ReplicaComparison) -> Option<Finding> {
         keys => format!("replicas differ on {keys} keys"),
     };
     Some(Finding::new(Kind::ReplicaDivergence, "replica divergence", sentence))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{
+        RunVerdict::{Invalid, Unknown, Valid},
+        checks::tests::samples::{Run, nemesis, traffic},
+        pipeline::prefix::tests::stop,
+    };
+    use serde_json::json;
+
+    #[test]
+    fn replicas_must_have_agreed_during_the_run_even_if_they_do_at_its_end() {
+        let agreed = json!({ "comparison": { "regions": 1, "replicas": 3, "keys": 1 } });
+        let (counted, end) = (
+            nemesis(8, "replica-watch", json!({ "replicas": 6 })),
+            nemesis(9, "replica-comparison", agreed),
+        );
+        let replicas = json!([[1, "absent"], [4, { "value": "v" }]]);
+        let difference =
+            json!({ "region": 2, "key": "a", "leader": 1, "replicas": replicas, "at-ns": 5 });
+        let differed = nemesis(2, "replica-watch", json!({ "differences": [difference] }));
+        for (events, verdict) in [
+            ([&counted[..], &end].concat(), Valid),
+            ([&differed[..], &counted, &end].concat(), Invalid),
+            (end, Unknown),
+            (counted, Unknown),
+        ] {
+            let header = json!({ "replica-comparison": true, "replica-watch": true });
+            let run = Run::new(header, &[&traffic(), &events]);
+            assert_eq!(run.assess().result(), verdict, "{events:?}");
+            assert_eq!(stop(&run, 0, false).is_some(), verdict == Invalid, "{events:?}");
+        }
+    }
 }

@@ -3,13 +3,15 @@
 //! The task's start timestamp precedes its tables, so the log alone restores them. What was written
 //! before the task was registered reaches the log through the stores' initial scan.
 
+use crate::metapb::Peer;
 use crate::read_paths::{
-    Error, Server, Servers, Table,
+    Error, Route, Server, Servers, Table,
     backup::{ZSTD, imported, rewrite, storage},
     servers::{decoded, served},
     wire::{
-        AppliedSlice, ApplyRequest, ApplyResponse, CheckpointRequest, CheckpointResponse, LogFile,
-        LogMetadata, LogSlice, LogTask, MetaHeader, MetaRequest, MetaResponse, RegionVersion,
+        AppliedSlice, ApplyRequest, ApplyResponse, Checkpoint, CheckpointRequest,
+        CheckpointResponse, FlushResponse, LogFile, LogMetadata, LogSlice, LogTask, MetaHeader,
+        MetaRequest, MetaResponse, Range, RegionVersion,
     },
 };
 use prost::Message;
@@ -17,67 +19,124 @@ use prost::Message;
 /// BR's default.
 const END_TS: u64 = 999_999_999_999_999_999;
 
-#[derive(Debug)]
-pub(crate) struct LogBackup {
+/// A task, which is a few entries in PD. Each change of it can be repeated.
+#[derive(Debug, Clone)]
+pub struct LogBackup {
     name: String,
+    /// The path to which the stores upload.
+    destination: String,
+    /// The path from which a restore reads the same files.
     directory: String,
     start_ts: u64,
 }
 
+/// A store's promise that the log has all commits of a region before a timestamp.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RegionCheckpoint {
+    /// The store.
+    pub store: u64,
+    /// The region.
+    pub region: u64,
+    /// The region's part of the table.
+    pub range: Range,
+    /// The timestamp.
+    pub ts: u64,
+}
+
 impl LogBackup {
-    pub(crate) fn new(servers: &mut dyn Servers, start_ts: u64) -> Result<Self, Error> {
-        Ok(Self {
-            name: format!("jepsen_{start_ts}"),
-            directory: servers.new_directory()?,
-            start_ts,
-        })
+    /// A task that logs the commits after `start_ts`. Both paths lead to one empty directory.
+    pub fn new(destination: String, directory: String, start_ts: u64) -> Self {
+        Self { name: format!("jepsen_{start_ts}"), destination, directory, start_ts }
     }
 
-    pub(crate) fn start(&self, servers: &mut dyn Servers, tables: &[Table]) -> Result<(), Error> {
-        let mut entries = self.entries(tables).into_iter();
+    /// Registers it. If it has run before, `checkpoint` is the last one that was published.
+    pub fn start(
+        &self,
+        servers: &mut dyn Servers,
+        tables: &[Table],
+        checkpoint: u64,
+    ) -> Result<(), Error> {
+        let mut entries = self.entries(tables, self.start_ts.max(checkpoint)).into_iter();
         entries.try_for_each(|(key, value)| change_metadata(servers, "Put", key, value))
     }
 
-    pub(crate) fn stop(&self, servers: &mut dyn Servers, tables: &[Table]) -> Result<(), Error> {
-        let mut entries = self.entries(tables).into_iter().rev();
-        entries.try_for_each(|(key, _)| change_metadata(servers, "Delete", key, Vec::new()))
+    /// Removes it. Its files stay.
+    pub fn stop(&self, servers: &mut dyn Servers, tables: &[Table]) -> Result<(), Error> {
+        let keys = self.entries(tables, 0).into_iter().rev().map(|(key, _)| key);
+        let mut keys = keys.chain([self.key("pause"), self.checkpoint_key()]);
+        keys.try_for_each(|key| change_metadata(servers, "Delete", key, Vec::new()))
+    }
+
+    /// Pauses or resumes it. A store then reads the commits since the published checkpoint again.
+    pub fn set_paused(&self, servers: &mut dyn Servers, is_paused: bool) -> Result<(), Error> {
+        let method = if is_paused { "Put" } else { "Delete" };
+        change_metadata(servers, method, self.key("pause"), Vec::new())
+    }
+
+    /// Tells the stores that all regions have reached a checkpoint, as TiDB does.
+    pub fn publish(&self, servers: &mut dyn Servers, checkpoint: u64) -> Result<(), Error> {
+        change_metadata(servers, "Put", self.checkpoint_key(), checkpoint.to_be_bytes().into())
+    }
+
+    fn key(&self, kind: &str) -> Vec<u8> {
+        format!("/tidb/br-stream/{kind}/{}", self.name).into_bytes()
+    }
+
+    fn checkpoint_key(&self) -> Vec<u8> {
+        [self.key("checkpoint"), b"/central_global".into()].concat()
     }
 
     /// The task's entries in PD. The stores react to the last one.
-    fn entries(&self, tables: &[Table]) -> Vec<(Vec<u8>, Vec<u8>)> {
-        let key = |kind: &str| format!("/tidb/br-stream/{kind}/{}", self.name).into_bytes();
+    fn entries(&self, tables: &[Table], start_ts: u64) -> Vec<(Vec<u8>, Vec<u8>)> {
         let task = LogTask {
-            storage: Some(storage(self.directory.clone())),
-            start_ts: self.start_ts,
+            storage: Some(storage(self.destination.clone())),
+            start_ts,
             end_ts: END_TS,
             name: self.name.clone(),
             compression: ZSTD,
         };
         let ranges = tables.iter().map(Table::range);
-        let ranges = ranges.map(|it| ([key("ranges"), b"/".to_vec(), it.start].concat(), it.end));
-        ranges.chain([(key("info"), task.encode_to_vec())]).collect()
+        let ranges =
+            ranges.map(|it| ([self.key("ranges"), b"/".to_vec(), it.start].concat(), it.end));
+        ranges.chain([(self.key("info"), task.encode_to_vec())]).collect()
+    }
+
+    /// The regions of a table, each with its part of the table.
+    pub fn regions(servers: &mut dyn Servers, table: &Table) -> Result<Vec<(Route, Range)>, Error> {
+        servers.regions(&table.range())
+    }
+
+    /// Has a leader's store upload what it has logged. Returns false if it runs no task. TiKV 8.5
+    /// reports success even if the upload fails.
+    pub fn flush(servers: &mut dyn Servers, leader: Peer) -> Result<bool, Error> {
+        let response: FlushResponse = servers.ask(leader, "/logbackup.LogBackup/FlushNow", &())?;
+        Ok(!response.tasks.is_empty())
+    }
+
+    /// Asks a region's leader for its checkpoint.
+    pub fn checkpoint(
+        servers: &mut dyn Servers,
+        (Route { region, leader }, range): &(Route, Range),
+    ) -> Result<RegionCheckpoint, Error> {
+        let version = region.region_epoch.unwrap_or_default().version;
+        let request = CheckpointRequest { regions: vec![RegionVersion { id: region.id, version }] };
+        let mut response: CheckpointResponse =
+            servers.ask(*leader, "/logbackup.LogBackup/GetLastFlushTSOfRegion", &request)?;
+        let Checkpoint { error, ts } = response.checkpoints.pop().unwrap_or_default();
+        served(error)?;
+        Ok(RegionCheckpoint { store: leader.store_id, region: region.id, range: range.clone(), ts })
     }
 
     /// Has the stores flush, and returns the table's checkpoint if that has reached `least`.
-    pub(crate) fn flush(
+    pub(crate) fn advance(
         servers: &mut dyn Servers,
         table: &Table,
         least: u64,
     ) -> Result<u64, Error> {
         let mut checkpoint = u64::MAX;
-        for (route, _) in servers.regions(&table.range())? {
-            servers.ask::<()>(route.leader, "/logbackup.LogBackup/FlushNow", &())?;
-            let version = route.region.region_epoch.unwrap_or_default().version;
-            let request =
-                CheckpointRequest { regions: vec![RegionVersion { id: route.region.id, version }] };
-            let mut response: CheckpointResponse = servers.ask(
-                route.leader,
-                "/logbackup.LogBackup/GetLastFlushTSOfRegion",
-                &request,
-            )?;
-            let of_region = response.checkpoints.pop().unwrap_or_default();
-            served(of_region.error)?;
-            checkpoint = checkpoint.min(of_region.ts);
+        for region in Self::regions(servers, table)? {
+            Self::flush(servers, region.0.leader)?;
+            checkpoint = checkpoint.min(Self::checkpoint(servers, &region)?.ts);
         }
         if checkpoint < least {
             return Err(Error::NotServed("its log backup checkpoint does not advance".into()));

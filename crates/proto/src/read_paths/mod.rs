@@ -12,6 +12,7 @@ mod coprocessor;
 mod diagnostics;
 mod flashback;
 mod log_backup;
+mod log_records;
 mod memory_engine;
 mod names;
 mod pairs;
@@ -31,9 +32,12 @@ pub mod wire {
 
 pub use diagnostics::{compact, inspect, inspect_supported};
 pub use flashback::{FlashedBack, abandon_flashbacks, flash_back};
+pub use log_backup::{LogBackup, RegionCheckpoint};
+pub use log_records::LoggedCommits;
 pub use names::{ReadOption, ReadPath, Via};
 pub use query::{Query, Seen};
 pub use reader::Reader;
 pub use scratch::Scratch;
 pub use servers::{Error, Http, Route, Server, Servers};
+pub use stored::flushed_locks;
 pub use table::{Layout, Table, column};

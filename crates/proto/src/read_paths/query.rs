@@ -35,9 +35,6 @@ pub struct Seen {
     pub is_in_memory: bool,
     /// In a concurrent restore, the GC fence of each row that the copy has, but hides.
     pub gc_fences: BTreeMap<i64, u64>,
-    /// In a concurrent restore from the log, the rows that pipelined transactions still locked
-    /// after `ts`, with their start timestamps.
-    pub flushed_locks: BTreeMap<i64, u64>,
 }
 
 impl Query {

@@ -37,13 +37,23 @@ impl Reader {
         Ok(Self { tables, created_ts, filled_ts: servers.timestamp()?, ..Self::default() })
     }
 
-    /// Another reader of its tables, for use while clients write them. Its log backups wait until
-    /// the checkpoint has reached their timestamp.
+    /// Another reader of its tables, for use while clients write them. It starts no log backup.
     #[must_use]
     pub fn concurrent(&self) -> Self {
         let (tables, created_ts, filled_ts) =
             (self.tables.clone(), self.created_ts, self.filled_ts);
         Self { tables, created_ts, filled_ts, is_concurrent: true, ..Self::default() }
+    }
+
+    /// Lets a concurrent reader restore from a task of its caller, who waits until the task's
+    /// checkpoint has reached the timestamp of each read.
+    pub fn restore_from(&mut self, log: LogBackup) {
+        self.log = Some(log);
+    }
+
+    /// A timestamp before the tables' first write.
+    pub fn created_ts(&self) -> u64 {
+        self.created_ts
     }
 
     /// The tables.
@@ -63,19 +73,9 @@ impl Reader {
         (table, via): (&Table, Via),
         query: &Query,
     ) -> Result<Seen, Error> {
-        if via == Via::LogBackup && !self.is_logging {
-            let log =
-                self.log.take().map_or_else(|| LogBackup::new(servers, self.created_ts), Ok)?;
-            self.log.insert(log).start(servers, &self.tables)?;
-            self.is_logging = true;
+        if via == Via::LogBackup && !self.is_concurrent && !self.is_logging {
+            self.start_log(servers)?;
         }
-        let least = if self.is_concurrent { query.ts } else { self.filled_ts };
-        // A lock that the checkpoint passes may be gone a moment later, so this precedes the flush.
-        let flushed_locks = if self.is_concurrent && via == Via::LogBackup {
-            servers.retry(|servers| stored::flushed_locks(servers, table))?
-        } else {
-            BTreeMap::new()
-        };
         let mut ts = query.ts;
         let mut restored = None;
         let rows = servers.retry(|servers| match (via, &self.log) {
@@ -87,9 +87,11 @@ impl Reader {
                 let copy = restored.insert(backup::copy(servers, table, query)?);
                 pairs::read_copy(servers, copy)
             }
-            (Via::LogBackup, None) => unreachable!("it was started above"),
+            (Via::LogBackup, None) => Err(Error::unavailable("no log backup runs")),
             (Via::LogBackup, Some(log)) => {
-                ts = query.ts.min(LogBackup::flush(servers, table, least)?);
+                if !self.is_concurrent {
+                    ts = query.ts.min(LogBackup::advance(servers, table, self.filled_ts)?);
+                }
                 let copy = restored.insert(log.restore(servers, table, ts)?);
                 pairs::read_copy(servers, copy)
             }
@@ -107,7 +109,20 @@ impl Reader {
             }
             _ => BTreeMap::new(),
         };
-        Ok(Seen { rows, ts, cached_at, is_in_memory, gc_fences, flushed_locks })
+        Ok(Seen { rows, ts, cached_at, is_in_memory, gc_fences })
+    }
+
+    /// The task is noted first, so that one that was started in part is stopped too.
+    fn start_log(&mut self, servers: &mut dyn Servers) -> Result<(), Error> {
+        let log = if let Some(log) = self.log.take() {
+            log
+        } else {
+            let directory = servers.new_directory()?;
+            LogBackup::new(directory.clone(), directory, self.created_ts)
+        };
+        self.log.insert(log).start(servers, &self.tables, 0)?;
+        self.is_logging = true;
+        Ok(())
     }
 
     /// Loads the tables into the in-memory engine, after evicting them if they were loaded. Returns
@@ -130,10 +145,12 @@ impl Reader {
         Ok(())
     }
 
-    /// Stops the log backup, and evicts the tables from memory. It needs only PD, and can be repeated.
+    /// Stops its log backup, and evicts the tables from memory. It needs only PD, and can be repeated.
     pub fn close(&mut self, servers: &mut dyn Servers) -> Result<(), Error> {
         let evicted = self.evict(servers);
-        self.log.iter().try_for_each(|log| log.stop(servers, &self.tables))?;
+        if let Some(own) = self.log.as_ref().filter(|_| !self.is_concurrent) {
+            own.stop(servers, &self.tables)?;
+        }
         (self.log, self.is_logging) = (None, false);
         evicted
     }

@@ -36,7 +36,7 @@ pub(crate) fn gc_fences(
 }
 
 /// Returns the rows that a pipelined transaction has flushed and still locks, with its start timestamp.
-pub(crate) fn flushed_locks(
+pub fn flushed_locks(
     servers: &mut dyn Servers,
     table: &Table,
 ) -> Result<BTreeMap<i64, u64>, Error> {

@@ -87,6 +87,7 @@ impl CrashedCopy {
                             key: Text(key),
                             leader: page.leader,
                             replicas: vec![(self.store, entry)],
+                            at_ns: None,
                         }));
                     }
                     start = page.until;

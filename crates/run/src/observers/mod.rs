@@ -17,6 +17,7 @@ pub(crate) mod audit;
 mod change_feed;
 pub(crate) mod cluster_samples;
 mod crashed_copy;
+mod deleted_keys;
 pub(crate) mod inspection;
 pub(crate) mod liveness;
 mod lock_waits;
@@ -27,6 +28,7 @@ mod path_readers;
 mod range_deletes;
 pub(crate) mod replica_comparison;
 pub(crate) mod replica_scans;
+mod replica_watch;
 pub(crate) mod timestamps;
 
 use crate::{
@@ -38,7 +40,12 @@ use client::pd_http::ServerBuild;
 use episodes::admin::Trace;
 use evidence::{
     Promise, Record,
-    records::{audit::AuditRecord, observers::ReadPathsReport},
+    records::{
+        audit::AuditRecord,
+        log_backup::LogFlush,
+        observers::ReadPathsReport,
+        replicas::{DeletedKeys, ReplicaWatch},
+    },
 };
 use futures::{FutureExt, future::join_all};
 use liveness::Monitor;
@@ -71,7 +78,11 @@ pub(crate) fn promises(plan: &Plan, builds: &[ServerBuild]) -> Vec<Promise> {
         (Promise::LIVENESS, plan.checks_liveness()),
         (Promise::CHANGE_FEED, runs_workload && plan.config.workload.change_feed),
         (ReadPathsReport::PROMISE, plan.row_prefix().is_some()),
+        (LogFlush::PROMISE, path_readers::has_log_backup(plan, builds)),
         (Promise::REPLICA_COMPARISON, inspection::compares_replicas(plan)),
+        (ReplicaWatch::PROMISE, replica_watch::is_needed(plan)),
+        (DeletedKeys::PROMISE, deleted_keys::are_needed(plan)),
+        (Promise::SLOW_GC, deleted_keys::has_slow_gc(plan)),
         (Trace::PROMISE, plan.is_administered_round()),
         (AuditRecord::PROMISE, audit::is_promised(plan)),
         (Promise::TIMESTAMPS, runs_workload && plan.affects_pd()),
@@ -132,6 +143,8 @@ impl<'a> Observers<'a> {
             .with(Some(samples))
             .with(lock_waits)
             .with(range_deletes::RangeDeleter::new(session))
+            .with(deleted_keys::Deleter::new(session))
+            .with(replica_watch::Watcher::new(session))
             .with(liveness)
             .with(change_feed)
             .with(Some(read_paths))

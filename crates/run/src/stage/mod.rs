@@ -20,7 +20,7 @@ use crate::{
     recording::{Recording, clock::Clock},
     workers::{
         Workers, counting,
-        gc::{Collector, RAW_TIMESTAMP_AGE},
+        gc::{Collector, RAW_TIMESTAMP_AGE, compact_unevenly},
         reading_again,
     },
 };
@@ -275,7 +275,13 @@ impl Stage<'_, UnderTest> {
         let collector = |staleness| Collector::new(client, recording, range, longest, staleness);
         if self.workload.is_transactional() {
             let staleness_ms = config.workload.transactions.read_staleness_ms;
-            collector(Duration::from_millis(staleness_ms.into())).run(stop).await;
+            let collector = collector(Duration::from_millis(staleness_ms.into()));
+            let compactions = async {
+                if config.target.capabilities().controls_tikv() {
+                    compact_unevenly(&self.cluster, config, stop).await;
+                }
+            };
+            tokio::join!(collector.run(stop), compactions);
         } else {
             collector(RAW_TIMESTAMP_AGE).run_raw(&self.cluster, stop).await;
         }

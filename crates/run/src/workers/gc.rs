@@ -7,8 +7,10 @@
 
 use crate::recording::Recording;
 use client::{DirectTransactions, direct::LATE_BY_MAX};
+use futures::future::join_all;
 use histories::{Key, Outcome, fault::ModeEffect};
 use parking_lot::Mutex;
+use plan::config::Config;
 use std::{
     collections::{BTreeSet, VecDeque},
     sync::Arc,
@@ -25,6 +27,9 @@ use workload::transactions::Draft;
 pub(crate) const RAW_TIMESTAMP_AGE: Duration = Duration::from_secs(3);
 /// The time between two compactions of raw keys.
 const COMPACT_EVERY: Duration = Duration::from_secs(3);
+/// The times between two compactions of commit records, on different stores. GC removes versions
+/// while a store compacts, so a snapshot can then bring back what its receiver has removed.
+const COMPACTION_PERIODS: [Duration; 2] = [Duration::from_secs(3), Duration::from_secs(40)];
 /// The time between two rounds.
 const ROUND_EVERY: Duration = Duration::from_secs(1);
 /// The time limit of a round, and of each half of a long-running snapshot.
@@ -187,6 +192,28 @@ impl Collector {
             state.rereads +=
                 u64::from(matches!(outcome, Outcome::Ok(_)) && state.advances > advances);
         }
+    }
+}
+
+/// Has some stores compact their commit records, each at its own pace, until the clients stop.
+pub(crate) async fn compact_unevenly(
+    cluster: &UnderTest,
+    config: &Config,
+    stop: &watch::Receiver<bool>,
+) {
+    let stores = u64::from(config.cluster.stores);
+    let compactions = (0..stores).zip(COMPACTION_PERIODS).map(async |(number, period)| {
+        let place = (config.seed % stores + number) % stores;
+        loop {
+            sleep(period).await;
+            // A store that is paused or down catches up later.
+            let _ = timeout(WITHIN, cluster.compact_commit_records(place as usize)).await;
+        }
+    });
+    tokio::select! {
+        biased;
+        () = stopped(stop) => {}
+        _ = join_all(compactions) => {}
     }
 }
 

@@ -26,6 +26,11 @@ impl DirectTransactions {
         self.timestamp().boxed()
     }
 
+    /// Returns the cluster's GC safe point; 0 if nobody has set one.
+    pub fn gc_safe_point(&self) -> BoxFuture<'_, Result<u64, ClientError>> {
+        self.client.pd.gc_safe_point().boxed()
+    }
+
     /// Resolves all locks in `[start, end)` up to the safe point, and then advances the whole
     /// cluster's safe point. So the range must hold all of its transactional data. Returns PD's
     /// safe point. Waits for stores without a deadline.

@@ -18,6 +18,7 @@ use crate::{
     checks::{
         check::{Check, Outcome, announced, missing, stall, vacuous, violation},
         claim::{Claim, Premise},
+        deleted_keys::cause_of_return,
         facts::Facts,
         progress::LIVENESS,
     },
@@ -142,7 +143,9 @@ impl AuditCheck {
                 Seen::Compared { changes, .. } => {
                     audit.has_discrepancy = true;
                     let wrong = changes.iter().filter(|it| !it.is_expiry());
-                    outcome.findings.extend(wrong.map(|it| changed(it).at(Some(recorded.at_ns))));
+                    outcome
+                        .findings
+                        .extend(wrong.map(|it| changed(it, facts.header).at(Some(recorded.at_ns))));
                 }
                 Seen::Unchecked(why) if is_required => {
                     let mut claim = gap(format!("the audit has no result for {name}: {why}"));
@@ -229,7 +232,8 @@ fn gap(sentence: String) -> Claim {
     Claim::new(missing(sentence), premises)
 }
 
-fn changed(Change { key, is_raw, before, after, .. }: &Change) -> Finding {
+fn changed(Change { key, is_raw, before, after, .. }: &Change, header: &Header) -> Finding {
+    let cause = cause_of_return(header).filter(|_| before.is_none() && !is_raw);
     let name = match (before, after) {
         (Some(_), None) => "lost key",
         (None, _) => "resurrected key",
@@ -242,5 +246,5 @@ fn changed(Change { key, is_raw, before, after, .. }: &Change) -> Finding {
          them, although no client wrote it",
         if *is_raw { "raw" } else { "transactional" }
     );
-    violation(name, sentence)
+    Finding { cause, ..violation(name, sentence) }
 }

@@ -1,6 +1,9 @@
 //! For every check, a small history with complete evidence, and one that violates it.
 
-use crate::{Judging, Verdict, check_history};
+use crate::{
+    Judging, Verdict, check_history,
+    checks::{deleted_keys, log_backup},
+};
 use serde_json::{Value, json};
 use std::{path::Path, sync::LazyLock};
 
@@ -215,8 +218,10 @@ fn scenario() -> Sample {
 
 /// Returns one sample for each check.
 pub(crate) fn all() -> &'static [Sample] {
-    static ALL: LazyLock<Vec<Sample>> =
-        LazyLock::new(|| made().into_iter().chain([admin(), client(), expiry()]).collect());
+    static ALL: LazyLock<Vec<Sample>> = LazyLock::new(|| {
+        let of_background = [deleted_keys::tests::sample(), log_backup::tests::sample()];
+        made().into_iter().chain([admin(), client(), expiry()]).chain(of_background).collect()
+    });
     &ALL
 }
 

@@ -56,7 +56,7 @@ impl Prefix {
         self.checks.retain_mut(|check| check.observe(event.borrowed(), &event.attempts).is_ok());
         self.events.take_if(|it| it.len() >= EVENTS_MAX);
         if let Some(events) = &mut self.events
-            && (event.process != Process::Nemesis || known::restores::is_restore(event))
+            && (event.process != Process::Nemesis || known::restores::has_signs(event))
         {
             events.push(event.clone());
         }

@@ -345,15 +345,39 @@ pub const GROUPS: &[Group] = &[
         ],
         ..ANY
     },
+    // A slow GC acts on what it read long ago.
+    Group {
+        name: "gc-rate-limit",
+        per_store: false,
+        needs: &[Need::Gc, Need::Transactions, Need::NoTtl],
+        variants: &["gc.max-write-bytes-per-sec=2KB", "gc.max-write-bytes-per-sec=512B"],
+        ..ANY
+    },
+    // Snapshots, and the first scans of a change feed or log backup, overlap more of the other work.
+    Group {
+        name: "rate-limits",
+        percent: 30,
+        since: Version(7, 1, 0),
+        needs: &[Need::DataKib(0, 1 << 10)],
+        variants: &[
+            "server.snap-io-max-bytes-per-sec=1MB",
+            "cdc.incremental-scan-speed-limit=64KB log-backup.initial-scan-rate-limit=64KB",
+        ],
+        ..ANY
+    },
+    // Stores that compact at different times hold different versions.
     Group {
         name: "gc-compaction",
         serves_gc: true,
         since: Version(8, 5, 4),
         needs: &[Need::Gc],
-        variants: &["gc.auto-compaction.check-interval=2s
-                     gc.auto-compaction.redundant-rows-threshold=1
-                     gc.auto-compaction.redundant-rows-percent-threshold=1
-                     gc.auto-compaction.bottommost-level-force=true"],
+        variants: &[
+            "gc.auto-compaction.check-interval=45s gc.auto-compaction.redundant-rows-threshold=1
+             gc.auto-compaction.redundant-rows-percent-threshold=1",
+            "gc.auto-compaction.check-interval=2s gc.auto-compaction.redundant-rows-threshold=1
+             gc.auto-compaction.redundant-rows-percent-threshold=1
+             gc.auto-compaction.bottommost-level-force=true",
+        ],
         ..ANY
     },
     Group {

@@ -1,19 +1,16 @@
 //! One client that reads the workload's table through one path, again and again.
 
-use super::{servers::Cluster, tally::Tally};
+use super::{log_backup::Progress, servers::Cluster, tally::Tally};
 use crate::recording::{Client, Recording};
 use client::{Cause, ClientError, Reply, RequestOutcome};
 use evidence::records::observers::{PathEnd, Restore};
+use futures::TryFutureExt;
 use histories::{Answer, Committed, Operation, Seen, jsonl::Text};
 use nemesis::awake::Instant;
 use proto::read_paths::{Error, Query, ReadOption, ReadPath, Reader, Servers, Table, Via};
 use rand::{RngExt, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-    time::Duration,
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::sync::watch;
 
 /// It rests for twice the time of its last read, within these bounds.
@@ -22,8 +19,6 @@ const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_se
 const READS_PER_LOAD: u64 = 15;
 /// These promise less than a snapshot of values.
 const WEAKER: [ReadOption; 2] = [ReadOption::KeysOnly, ReadOption::ReadCommitted];
-/// PD may still be restarting if the cluster is unhealthy.
-const CLOSE_WITHIN: Duration = Duration::from_secs(30);
 
 pub(super) struct PathClient {
     pub(super) cluster: Cluster,
@@ -42,6 +37,10 @@ pub(super) struct PathClient {
     pub(super) tally: Tally,
     /// The timestamp of its last read, on which an incremental backup builds.
     pub(super) last_ts: u64,
+    /// The progress of the log backup, if that is its path.
+    pub(super) log: Option<watch::Receiver<Progress>>,
+    /// The keys that pipelined transactions locked when the log reached its last read's timestamp.
+    pub(super) flushed_locks: Vec<(Text, u64)>,
 }
 
 impl PathClient {
@@ -112,16 +111,7 @@ impl PathClient {
 
     /// Undoes what the reader has set up in the cluster.
     pub(super) fn close(mut self) -> Tally {
-        let until = Instant::now() + CLOSE_WITHIN;
-        // A run that is abandoned terminates its cluster.
-        while !self.cluster.is_abandoned() && Instant::now() < until {
-            self.cluster.renew_deadline();
-            self.tally.unclosed = self.reader.close(&mut self.cluster).err();
-            if self.tally.unclosed.is_none() {
-                break;
-            }
-            self.cluster.pause();
-        }
+        self.tally.unclosed = self.cluster.insist(|cluster| self.reader.close(cluster)).err();
         self.tally
     }
 
@@ -168,19 +158,31 @@ impl PathClient {
 
     /// Records what a restore met of the mechanisms of known bugs, before the read itself.
     fn record_restore(&self, seen: &proto::read_paths::Seen) {
-        if seen.gc_fences.is_empty() && seen.flushed_locks.is_empty() {
+        if seen.gc_fences.is_empty() && self.log.is_none() {
             return;
         }
-        let with_keys = |rows: &BTreeMap<i64, u64>| -> Vec<(Text, u64)> {
-            rows.iter().map(|(handle, ts)| (Text(self.table.key(*handle)), *ts)).collect()
-        };
+        let fences = seen.gc_fences.iter().map(|(row, ts)| (Text(self.table.key(*row)), *ts));
         let restore = Restore {
             client: self.tally.client,
             ts: seen.ts,
-            gc_fences: with_keys(&seen.gc_fences),
-            flushed_locks: with_keys(&seen.flushed_locks),
+            gc_fences: fences.collect(),
+            flushed_locks: self.flushed_locks.clone(),
+            is_from_log: self.log.is_some(),
         };
         self.recording.note(&restore);
+    }
+
+    /// Waits until the log can be restored to a timestamp, if this client restores from it.
+    fn await_checkpoint(&mut self, ts: u64) -> Result<(), Error> {
+        let Some(log) = &mut self.log else { return Ok(()) };
+        let reached = log.wait_for(|it| it.checkpoint >= ts).map_ok(|it| it.flushed_locks.clone());
+        self.flushed_locks = self.cluster.wait(reached).map_err(|_| {
+            let why = log.borrow().error.as_ref().map_or_default(|it| format!(" ({it})"));
+            Error::NotServed(format!("its log backup checkpoint does not advance{why}"))
+        })?;
+        // The restore gets its own time.
+        self.cluster.renew_deadline();
+        Ok(())
     }
 
     fn read(&mut self, via: Via) -> Result<proto::read_paths::Seen, Error> {
@@ -189,6 +191,7 @@ impl PathClient {
         let drawn: BTreeSet<_> = options.filter(|_| self.rng.random_bool(0.35)).collect();
         query.options = drawn.iter().copied().filter(|it| it.fits(&drawn)).collect();
         query.since = if via == Via::Backup && self.rng.random() { self.last_ts } else { 0 };
+        self.await_checkpoint(query.ts)?;
         loop {
             tracing::debug!(client = self.tally.client, "{via:?} {query:?}");
             match self.reader.read(&mut self.cluster, (&self.table, via), &query) {

@@ -5,6 +5,7 @@
 //! cluster is healthy again, every path must serve once more.
 
 mod client;
+mod log_backup;
 mod servers;
 mod tally;
 
@@ -20,6 +21,7 @@ use crate::{
     recording::{Recording, previews::Source},
     stage::{session::Session, transaction_features::support},
 };
+use ::client::pd_http::ServerBuild;
 use ::liveness::Check;
 use evidence::{
     Record,
@@ -31,7 +33,7 @@ use futures::{
 };
 use histories::{Mode, Operation, Step, Transaction};
 use nemesis::Verb;
-use plan::workload::read_paths::lacking;
+use plan::{Plan, workload::read_paths::lacking};
 use proto::read_paths::{Error, Query, ReadPath, Reader, Table, Via};
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
@@ -51,7 +53,18 @@ const LOG_RETRIES_MS: u64 = 240_000;
 const LONG_RUN_MS: u64 = 300_000;
 
 /// The readers between the end of the workload and their last reads.
-type Stopped = (PathReaders, Vec<(PathClient, crate::recording::Client)>);
+struct Stopped {
+    readers: PathReaders,
+    clients: Vec<(PathClient, crate::recording::Client)>,
+    log: Option<log_backup::Running>,
+}
+
+/// Returns true if a run of this plan on these builds has a log backup.
+pub(super) fn has_log_backup(plan: &Plan, builds: &[ServerBuild]) -> bool {
+    plan.row_prefix().is_some()
+        && plan.config.workload.read_paths.contains(&ReadPath::LogBackup)
+        && lacking(ReadPath::LogBackup, &support(builds)).is_none()
+}
 
 pub(super) struct ReadPaths<'a> {
     session: &'a Session<'a>,
@@ -90,7 +103,9 @@ impl<'a> ReadPaths<'a> {
     /// Reads through every path again if the cluster is healthy, and records the report. Without the
     /// report, the run is unknown.
     async fn conclude(&self, is_whole: bool) {
-        let Some((readers, clients)) = self.stopped.lock().await.take() else { return };
+        let Some(Stopped { readers, clients, log }) = self.stopped.lock().await.take() else {
+            return;
+        };
         let Session { stage, recording, progress, .. } = *self.session;
         progress.phase("reading through each path again", None);
         // Like safe-ts, a log backup's checkpoint follows the regions' resolved timestamps.
@@ -107,6 +122,11 @@ impl<'a> ReadPaths<'a> {
             })
         });
         let Ok(mut tallies) = try_join_all(threads).await else { return };
+        if let Some(log) = log
+            && let Some(own) = tallies.iter_mut().find(|it| it.path == ReadPath::LogBackup)
+        {
+            own.unclosed = log.stop().await.err();
+        }
         for it in &mut tallies {
             if let PathEnd::Failed { doubt: doubt @ None, .. } = &mut it.end {
                 *doubt = self.doubt(it.path, began_ns);
@@ -140,6 +160,7 @@ impl<'a> ReadPaths<'a> {
 /// A client for each path of a run.
 struct PathReaders {
     clients: Vec<PathClient>,
+    log: Option<log_backup::Prepared>,
     read: Operation,
     /// The paths that the build does not have.
     lacking: Vec<(String, PathReport)>,
@@ -183,7 +204,7 @@ impl PathReaders {
         let has_lookups = stores.has(Feature::IndexLookups) && plan.config.target.is_ours();
         let mut released: Vec<_> = plan.config.workload.read_paths.iter().copied().collect();
         released.retain(|it| lacking(*it, &stores).is_none());
-        let (mut clients, mut absent) = (Vec::new(), Vec::new());
+        let (mut clients, mut absent, mut log) = (Vec::new(), Vec::new(), None);
         for (number, &path) in (0..).zip(&plan.config.workload.read_paths) {
             if let Some(feature) = lacking(path, &stores) {
                 let versions = feature.first_versions().join(" or ");
@@ -198,15 +219,23 @@ impl PathReaders {
             }
             let used = if path == ReadPath::MemoryEngine { ReadPath::Coprocessor } else { path };
             let fits = |via: &Via| via.path() == Some(used) && (has_lookups || *via != Via::Lookup);
+            let (mut reader, mut progress) = (created.concurrent(), None);
+            if path == ReadPath::LogBackup {
+                let cluster = Cluster::new(stage, &running).await.map_err(failed)?;
+                let task = log_backup::Prepared::new(session, cluster, &mut reader);
+                progress = Some(log.insert(task.map_err(failed)?).progress());
+            }
             clients.push(PathClient {
                 cluster: Cluster::new(stage, &running).await.map_err(failed)?,
                 recording: Arc::clone(session.recording),
-                reader: created.concurrent(),
+                reader,
                 table: table.clone(),
                 vias: Via::ALL.iter().copied().filter(fits).collect(),
                 rng: ChaCha8Rng::seed_from_u64(plan.config.seed ^ number),
                 tally: Tally::new(path),
                 last_ts: 0,
+                log: progress,
+                flushed_locks: Vec::new(),
                 served: Vec::new(),
                 was_unavailable: false,
                 is_long_run: plan.config.time_ms > LONG_RUN_MS,
@@ -221,6 +250,7 @@ impl PathReaders {
         let read = Transaction { mode: Mode::Optimistic, steps, ..Transaction::default() };
         Ok(Some(Self {
             clients,
+            log,
             lacking: absent,
             _running: running,
             read: Operation::Transaction(Box::new(read)),
@@ -233,6 +263,7 @@ impl PathReaders {
         recording: &Arc<Recording>,
         stop: watch::Receiver<bool>,
     ) -> Option<Stopped> {
+        let log = self.log.take().map(log_backup::Prepared::start);
         let threads = std::mem::take(&mut self.clients).into_iter().map(|mut it| {
             let (mut client, read, stop) = (recording.client(), self.read.clone(), stop.clone());
             let recording = Arc::clone(recording);
@@ -245,6 +276,6 @@ impl PathReaders {
             })
         });
         let clients = try_join_all(threads).await.ok()?;
-        Some((self, clients))
+        Some(Stopped { readers: self, clients, log })
     }
 }

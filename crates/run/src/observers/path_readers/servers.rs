@@ -16,6 +16,8 @@ use tokio::{
 
 /// The time for one read. It outlasts an election with short timers, and an abandoned lock.
 const WITHIN: Duration = Duration::from_secs(8);
+/// PD may still be restarting if the cluster is unhealthy.
+const UNDO_WITHIN: Duration = Duration::from_secs(30);
 const PAUSE: Duration = Duration::from_millis(30);
 
 pub(super) struct Cluster {
@@ -62,6 +64,24 @@ impl Cluster {
         self.is_running.has_changed().is_err()
     }
 
+    /// Repeats a step that undoes a change, until it succeeds. A run that is abandoned terminates
+    /// its cluster, which undoes everything.
+    pub(super) fn insist(
+        &mut self,
+        mut undo: impl FnMut(&mut Self) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let (until, mut result) = (Instant::now() + UNDO_WITHIN, Ok(()));
+        while !self.is_abandoned() && Instant::now() < until {
+            self.renew_deadline();
+            result = undo(self);
+            if result.is_ok() {
+                break;
+            }
+            self.pause();
+        }
+        result
+    }
+
     pub(super) fn has_lost_server(&self) -> bool {
         self.target.lost().is_some()
     }
@@ -95,7 +115,11 @@ impl Cluster {
         Ok(())
     }
 
-    fn wait<T, E: Display>(&self, work: impl Future<Output = Result<T, E>>) -> Result<T, Error> {
+    /// Blocks until the work is done, the deadline has passed, or the run is abandoned.
+    pub(super) fn wait<T, E: Display>(
+        &self,
+        work: impl Future<Output = Result<T, E>>,
+    ) -> Result<T, Error> {
         let late = || Error::unavailable(format!("no result in {} s", self.within.as_secs()));
         if Instant::now() > self.deadline {
             return Err(late());

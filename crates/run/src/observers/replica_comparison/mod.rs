@@ -1,5 +1,5 @@
-//! Compares the workload's data on all replicas after healing, so that a follower with wrong data is
-//! found although it never served a client.
+//! Compares the workload's data on all replicas, so that a follower with wrong data is found although
+//! it never served a client.
 //!
 //! In: a key range, and a way to read a page from all replicas of a region. Out: a
 //! [`ReplicaComparison`].
@@ -7,7 +7,8 @@
 //! The data may still change: a write of unknown outcome lands late, a value expires, a lock is
 //! resolved. So a difference counts only if every replica repeats its response for that key in
 //! [`ROUNDS`] rounds in a row. Replica reads are linearizable, so on a correct cluster the key would
-//! have to change back and forth between any two rounds, while no client writes.
+//! have to change back and forth between any two rounds, while no client writes. Transactional keys
+//! can be compared while clients work, because all replicas of a round read at one timestamp.
 
 #[cfg(test)]
 mod tests;
@@ -217,7 +218,8 @@ impl Tally {
                 }
             }
             let (key, leader) = (Text(key), round.leader);
-            self.result.differences.push(ReplicaDifference { region, key, leader, replicas });
+            let difference = ReplicaDifference { region, key, leader, replicas, at_ns: None };
+            self.result.differences.push(difference);
         }
         round.until
     }

@@ -4,19 +4,27 @@
 //!   source's next version.
 //! - `early-log-checkpoint`: the copy lacks the write of a pipelined transaction that still locked
 //!   the row.
+//! - `checkpoint-after-failed-upload`: the copy lacks commits that were not in the storage when a
+//!   checkpoint passed them, after an outage of that storage.
 //!
-//! The reader records both signs. A bug is the cause only if the history is valid without the rows
+//! The reader records the first two signs, and the log backup's owner the third. A bug is the cause only if the history is valid without the rows
 //! that it explains.
 
 use super::gets::{self, Version, calls, missed, versions};
-use crate::measurements::transactions::PromiseFinder;
+use crate::{
+    checks::log_backup::{EARLY_CHECKPOINT, FAILED_UPLOAD, gaps::Gaps},
+    measurements::transactions::PromiseFinder,
+    reading::EventReader,
+};
 use checker::{Options, Validity};
-use evidence::{Header, Record, records::observers::Restore};
+use evidence::{
+    Header, Record,
+    records::{log_backup::LogFlush, observers::Restore},
+};
 use histories::{Event, Key, Process, Value, What, jsonl::Text};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const GC_FENCE: &str = "restored-gc-fence";
-const EARLY_CHECKPOINT: &str = "early-log-checkpoint";
 const EVIDENCE_MAX: usize = 5;
 
 /// A bug that explains some rows, and the validity of the history without them.
@@ -26,12 +34,52 @@ pub(crate) struct Explained {
     pub rest: Validity,
 }
 
+/// What the outages of a log backup's storage can have kept from a restore.
+struct Delayed<'a> {
+    gaps: &'a Gaps,
+    /// The key and timestamp of each commit that the storage lacked after one.
+    commits: BTreeSet<(&'a Key, u64)>,
+}
+
+impl<'a> Delayed<'a> {
+    fn of(gaps: &'a Gaps) -> Self {
+        let delayed = gaps.all.iter().filter(|gap| gap.passed_by.follows_outage);
+        Self { gaps, commits: delayed.map(|gap| (&gap.commit.key, gap.commit.ts)).collect() }
+    }
+
+    /// Nothing looks for a write of unknown outcome in the storage, so any later outage will do.
+    fn includes(&self, key: &Key, version: &Version<'_>) -> bool {
+        if let Some(commit_ts) = version.committed.and_then(|it| it.commit_ts) {
+            return self.commits.contains(&(key, commit_ts));
+        }
+        let later = self.gaps.checkpoints.iter().filter(|it| it.at_ns >= version.invoked_ns);
+        later.filter(|it| it.follows_outage).any(|it| it.checkpoint.covers(key))
+    }
+
+    /// Returns true if a restore to `ts` can have returned this value for lack of such commits.
+    fn explains(
+        &self,
+        key: &Key,
+        ts: u64,
+        value: Option<&Value>,
+        versions: &[Version<'_>],
+    ) -> bool {
+        match missed(versions, ts, value) {
+            None => false,
+            // Only the transaction's other rows may show that it has committed.
+            Some([]) => versions.iter().any(|it| it.committed.is_none() && self.includes(key, it)),
+            Some(missed) => missed.iter().all(|it| self.includes(key, it)),
+        }
+    }
+}
+
 /// Returns the bug that explains a row with this value, and its evidence.
 fn explain(
     restore: &Restore,
     key: &Key,
     value: Option<&Value>,
     versions: &[Version<'_>],
+    delayed: &Delayed<'_>,
 ) -> Option<(&'static str, String)> {
     let of_key = |signs: &[(Text, u64)]| {
         signs.iter().find(|(signed, _)| signed.0 == *key).map(|(_, ts)| *ts)
@@ -50,6 +98,10 @@ fn explain(
     {
         return Some((GC_FENCE, sentence(format!("with a GC fence at its next version, {fence}"))));
     }
+    if restore.is_from_log && delayed.explains(key, restore.ts, value, versions) {
+        let sign = "without a commit that a failed upload had kept from the storage";
+        return Some((FAILED_UPLOAD, sentence(sign.into())));
+    }
     let start_ts = of_key(&restore.flushed_locks).filter(|start_ts| *start_ts < restore.ts)?;
     let is_of_lock = match missed(versions, restore.ts, value)? {
         [only] => only.committed.is_none_or(|committed| committed.start_ts == Some(start_ts)),
@@ -61,9 +113,9 @@ fn explain(
     is_of_lock.then(|| (EARLY_CHECKPOINT, sentence(sign)))
 }
 
-/// Returns true for the events of a [`Restore`].
-pub(crate) fn is_restore(event: &Event) -> bool {
-    matches!(&event.what, What::FaultInvoke(step) | What::FaultComplete(step) if Restore::is_step(step))
+/// Returns true for the events of the records that have these signs.
+pub(crate) fn has_signs(event: &Event) -> bool {
+    matches!(&event.what, What::FaultInvoke(step) | What::FaultComplete(step) if Restore::is_step(step) || LogFlush::is_step(step))
 }
 
 /// Checks a history without the rows that the bugs explain. `None` if they explain none.
@@ -76,6 +128,9 @@ pub(crate) fn check_rest(
         events.iter().filter_map(|event| evidence::read::<Restore>(event.borrowed()).ok()?);
     let restores: BTreeMap<_, _> =
         restores.map(|restore| ((Process::Client(restore.client), restore.ts), restore)).collect();
+    let mut gaps = Gaps::default();
+    events.iter().try_for_each(|event| gaps.observe(event.borrowed(), &[])).ok()?;
+    let delayed = Delayed::of(&gaps);
     let calls = calls(&events);
     let versions = versions(&calls);
     let mut rows = Vec::new();
@@ -85,7 +140,7 @@ pub(crate) fn check_rest(
         for (step, key, ts, value) in call.gets() {
             let Some(restore) = restores.get(&(client, ts)) else { break };
             let of_key = versions.get(key).map_or(&[][..], Vec::as_slice);
-            if let Some(sign) = explain(restore, key, value, of_key) {
+            if let Some(sign) = explain(restore, key, value, of_key, &delayed) {
                 rows.extend(call.events.map(|event| (event, step)));
                 signs.push(sign);
             }

@@ -30,6 +30,16 @@ impl UnderTest {
         join_all(stores.into_iter().map(compact)).map(drop).boxed()
     }
 
+    /// Compacts the commit records of the store with this place in the order of ids, if there is one.
+    pub fn compact_commit_records(&self, place: usize) -> BoxFuture<'_, Result<(), TargetError>> {
+        let store = self.places.lock().keys().nth(place).copied();
+        async move {
+            let Some(store) = store else { return Ok(()) };
+            compact_family(&mut self.debug_client(store)?, "write").await
+        }
+        .boxed()
+    }
+
     /// Compacts a store. Returns the result in words, if the workload's data is in new files.
     pub(super) async fn compact(&self, store: StoreId) -> Result<Option<String>, TargetError> {
         let mut debug = self.debug_client(store)?;
