@@ -125,6 +125,11 @@ pub fn few_keys(plan: &mut Plan) {
 fn without_observers(plan: &mut Plan) {
     plan.config.workload.change_feed = false;
     plan.config.workload.read_paths.clear();
+    let needs_log = |fault: &nemesis::Fault| fault.family() == nemesis::Family::LogBackup;
+    if plan.has_fault(needs_log) {
+        *plan = plan.without_faults(needs_log);
+        plan.name_its_faults();
+    }
 }
 
 fn without_protocol_options(plan: &mut Plan) {

@@ -7,6 +7,7 @@ use plan::config::{
     ReplicaRead, TransactionMode, WorkloadName,
 };
 use plan::kind::{self, Traits};
+use plan::workload::read_paths::ReadPath;
 use transactions::TransactionOption::{
     self, Deadlines, FairLocking, LockIfExists, MixedLocks, RangeDeletes, ShortWaits,
     StatementRetries,
@@ -49,8 +50,8 @@ pub struct Load {
     pub kind: &'static Traits,
     /// True for subscribers of the change feed, on real TiKV.
     pub change_feed: bool,
-    /// True for all read paths that the build has.
-    pub read_paths: bool,
+    /// The read paths, as far as the build and the kind of run have them.
+    pub read_paths: &'static [ReadPath],
 }
 
 impl Load {
@@ -87,7 +88,7 @@ pub const RAW_CONTENDED: Load = Load {
     delays: &[],
     kind: &kind::SCHEDULE,
     change_feed: false,
-    read_paths: false,
+    read_paths: &[],
 };
 
 pub const INTERLEAVED: Load = Load {
@@ -101,7 +102,7 @@ pub const INTERLEAVED: Load = Load {
 pub const RAW_SEQUENCES: Load =
     Load { workload: WorkloadName::Register, kind: &kind::RAW_SEQUENCES, ..INTERLEAVED };
 pub const ADMIN: Load = Load { kind: &kind::ADMIN, ..RAW_SEQUENCES };
-pub const INTERLEAVED_TABLES: Load = Load { read_paths: true, ..INTERLEAVED };
+pub const INTERLEAVED_TABLES: Load = Load { read_paths: ReadPath::ALL, ..INTERLEAVED };
 pub const INTERLEAVED_FEED: Load = Load { change_feed: true, ..INTERLEAVED };
 
 /// A client for each range, slow enough to leave the CPU to Raft and for damage to last.
@@ -273,9 +274,13 @@ pub const BACKED_UP: Load = Load {
     idle_clients: 0,
     rate: Some(40),
     async_commit: true,
-    read_paths: true,
+    read_paths: ReadPath::ALL,
     ..RAW_CONTENDED
 };
+
+/// Each checkpoint passes a few commits.
+pub const LOGGED: Load =
+    Load { keys: 60, regions: 2, rate: Some(20), read_paths: &[ReadPath::LogBackup], ..BACKED_UP };
 
 pub const ASYNC_LATE: Load = Load { async_commit: true, regions: 2, ..TWO_PHASE };
 
@@ -374,6 +379,10 @@ pub const STALE_READS: Load = Load {
 
 pub const COLLECTED: Load =
     Load { gc: true, regions: 4, keys: 150, options: &[RangeDeletes], ..ROWS };
+
+/// Just enough writes that a follower needs a snapshot after each of its outages.
+pub const SLOWLY_COLLECTED: Load =
+    Load { gc: true, keys: 20, regions: 1, rate: Some(8), read_paths: &[], ..BACKED_UP };
 
 /// Few rows and all options, so that a request for several locks meets every kind of record.
 pub const FEW_ROWS: Load =

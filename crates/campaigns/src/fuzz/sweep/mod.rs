@@ -4,6 +4,7 @@
 //! goes to fixed probes of single mechanisms (`probes`, `loads`). Nothing here knows which bug a
 //! build has.
 
+mod background;
 mod clients;
 mod loads;
 mod overlaps;

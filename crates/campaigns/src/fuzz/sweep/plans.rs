@@ -5,7 +5,7 @@
 
 use super::{
     loads::Load,
-    probes::{ABOUT_DELAYS, ADMIN, Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default},
+    probes::{ABOUT_DELAYS, ADMIN, Batch, FIRST_PASS, Probe, Setup, has_rounds, is_default, probe},
     rounds::{self, Keys},
 };
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
     fuzz::{Space, UPGRADE},
 };
 use cluster_settings::profile::Profile;
-use nemesis::{Deck, Failpoint, FaultSpec, Scheduled, Verb, Who};
+use nemesis::{Deck, Failpoint, Family, FaultSpec, Scheduled, Verb, Who};
 use plan::{
     Plan, PlanError, Request, can_suffer,
     config::{
@@ -180,7 +180,7 @@ fn drawn(setup: Setup, like: &[Probe], space: &Space, random: &mut ChaCha8Rng) -
     let is_on_followers = like.load.replica_read == ReplicaRead::Follower;
     let load = if is_on_followers { Load { delays: &[], ..like.load } } else { like.load };
     let stalls = random.random_bool(0.5);
-    Probe { name: "random", seconds, load, faults: faults.into(), points: &[], isolates, stalls }
+    Probe { faults: faults.into(), isolates, stalls, ..probe("random", seconds, load, "") }
 }
 
 impl Step {
@@ -206,7 +206,7 @@ impl Step {
         let Probe { name, load, .. } = &self.probe;
         let is_fixed = self.cluster < FIRST_PASS.len() as u64;
         let is_real = plan.config.target.capabilities().controls_tikv();
-        if load.read_paths
+        if !load.read_paths.is_empty()
             && plan.config.workload.read_paths.is_empty()
             && (is_fixed || load.is_generated())
         {
@@ -257,11 +257,15 @@ impl Step {
                 interval_ms,
                 pause_ms_min,
                 pause_ms_max,
+                polls_pd: self.probe.polls_pd,
                 ..NemesisConfig::default()
             },
             time_ms: seconds * 1_000,
             ..Config::default()
         };
+        if config.nemesis.faults.iter().any(|name| is_of_log_backup(name)) {
+            config.workload.read_paths.insert(ReadPath::LogBackup);
+        }
         // TiKV encodes keys in groups of eight bytes, so their length decides where a group ends.
         let padding = "_".repeat((self.seed % 8) as usize);
         let own = match self.round {
@@ -363,12 +367,15 @@ impl Step {
         let request = self.request(&config);
         let mut plan = request.plan(request.given.applied_to(config)?)?;
         if let Some(tikv_server) = plan.config.target.tikv_server()
-            && self.probe.load.read_paths
+            && !self.probe.load.read_paths.is_empty()
         {
             // An older build would reject the settings of a path that it lacks.
             let version = tikv_version(tikv_server).map(|it| format!("{}.{}.{}", it.0, it.1, it.2));
             let stores = Support::of(version.as_deref().map(|it| ("tikv", it)));
-            let is_there = |path: &ReadPath| read_paths::lacking(*path, &stores).is_none();
+            let is_there = |path: &ReadPath| {
+                self.probe.load.read_paths.contains(path)
+                    && read_paths::lacking(*path, &stores).is_none()
+            };
             plan.config.workload.read_paths = plan.all_read_paths().filter(is_there).collect();
             // That engine would have to be switched on for all rounds.
             plan.config
@@ -402,9 +409,16 @@ impl Step {
             }
             super::overlaps::arrange(&mut plan);
         }
+        if self.round.is_some() || self.probe.stalls {
+            super::background::disturb(&mut plan);
+        }
         super::stalls::add(&mut plan, &self.probe);
         Ok(plan)
     }
+}
+
+fn is_of_log_backup(fault: &str) -> bool {
+    FaultSpec::named(fault).is_some_and(|spec| spec.family == Family::LogBackup)
 }
 
 /// Gives this setting to the groups that have another value for its key.

@@ -25,8 +25,10 @@ pub struct Probe {
     pub(crate) points: &'static [&'static str],
     /// True if a leader is partitioned off just after each fault has begun.
     pub(crate) isolates: bool,
-    /// True if random thread pools are stalled throughout.
+    /// True if threads are stalled throughout: those of its background work, or else random ones.
     pub(crate) stalls: bool,
+    /// True if PD's read-only methods are polled while a member starts or PD elects.
+    pub(crate) polls_pd: bool,
 }
 
 /// A cluster.
@@ -70,6 +72,7 @@ pub(super) const fn probe(
         points: &[],
         isolates: false,
         stalls: false,
+        polls_pd: false,
     }
 }
 
@@ -79,39 +82,27 @@ const fn at_points(
     load: Load,
     points: &'static [&'static str],
 ) -> Probe {
-    Probe {
-        name,
-        seconds,
-        load,
-        faults: Cow::Borrowed("failpoint"),
-        points,
-        isolates: false,
-        stalls: false,
-    }
+    let mut probe = probe(name, seconds, load, "failpoint");
+    probe.points = points;
+    probe
 }
 
 const fn isolating(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
-    Probe {
-        name,
-        seconds,
-        load,
-        faults: Cow::Borrowed(faults),
-        points: &[],
-        isolates: true,
-        stalls: false,
-    }
+    let mut probe = probe(name, seconds, load, faults);
+    probe.isolates = true;
+    probe
 }
 
 const fn stalling(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
-    Probe {
-        name,
-        seconds,
-        load,
-        faults: Cow::Borrowed(faults),
-        points: &[],
-        isolates: false,
-        stalls: true,
-    }
+    let mut probe = probe(name, seconds, load, faults);
+    probe.stalls = true;
+    probe
+}
+
+const fn polling(name: &'static str, seconds: u64, load: Load, faults: &'static str) -> Probe {
+    let mut probe = probe(name, seconds, load, faults);
+    probe.polls_pd = true;
+    probe
 }
 
 /// Three stores whose followers soon need snapshots.
@@ -157,6 +148,13 @@ pub const RARE_RESOLVED_TS: &str = "resolved-ts.advance-ts-interval=20s";
 const BOTH_KINDS_OF_GC: Setup = Setup {
     stress: &["gc-threshold", "gc-compaction", "region-compaction", "memtables"],
     settings: &["2:gc.enable-compaction-filter=false", "3:gc.enable-compaction-filter=false"],
+    ..SMALL
+};
+
+/// Each store collects garbage in its compactions, and takes seconds to write what it has decided.
+const SLOW_GC: Setup = Setup {
+    stress: &["gc-threshold", "log-compaction"],
+    settings: &["gc.max-write-bytes-per-sec=128B"],
     ..SMALL
 };
 
@@ -220,6 +218,23 @@ pub const FIRST_PASS: &[Batch] = &[
         setup: Setup { stores: 1, stress: &[], ..SMALL },
         probes: &[probe("raw-sequences", 120, loads::RAW_SEQUENCES, "")],
     },
+    Batch {
+        setup: Setup { stores: 2, stress: &[], ..SMALL },
+        probes: &[
+            stalling(
+                "log-backup",
+                30,
+                loads::LOGGED,
+                "backup-storage-error,pause-log-backup,restart-log-backup,transfer-leader,split",
+            ),
+            // Not every machine can mount the storage.
+            probe("hung-backup", 12, loads::LOGGED, "hung-backup-storage,transfer-leader"),
+        ],
+    },
+    Batch {
+        setup: SLOW_GC,
+        probes: &[stalling("deleted-keys", 80, loads::SLOWLY_COLLECTED, "pause-one,partition-one")],
+    },
     // A known bug ends this cluster.
     Batch {
         setup: ONE_STORE,
@@ -256,6 +271,10 @@ pub const FIRST_PASS: &[Batch] = &[
             loads::COUNTERS,
             "transfer-pd-leader,kill-pd-leader,pause-pd-leader,partition-pd-leader",
         )],
+    },
+    Batch {
+        setup: Setup { stores: 1, pds: 3, stress: &[], ..SMALL },
+        probes: &[polling("pd-restarts", 25, loads::RAW_SLOW, "kill-pd,kill-pd-leader")],
     },
     Batch {
         setup: FAULTY_DISKS,

@@ -1,4 +1,5 @@
 use super::{
+    background,
     overlaps::LONG_OUTAGE_MS,
     plans::{RARE_KEY_ROTATION, chosen_steps, steps},
     probes::COVERED_BY_ROUNDS,
@@ -6,7 +7,7 @@ use super::{
     tests::{plan_of, space},
 };
 use crate::fuzz::Space;
-use nemesis::Verb;
+use nemesis::{Family, Pool, Verb};
 use plan::{
     Plan,
     config::{ApiVersion, BinariesConfig, TargetConfig},
@@ -119,6 +120,22 @@ fn a_few_rounds_have_churn_a_long_outage_and_kills_of_lagging_stores() {
         assert!(kills_during(plan, nemesis::Fault::is_stall));
         assert!(kills_during(plan, |it| matches!(it.action, Verb::Partition(_))));
     }
+}
+
+#[test]
+fn a_round_disturbs_only_the_background_work_that_it_checks() {
+    let plans = rounds(&space(BinariesConfig::default()), 2);
+    let stalls = |plan: &Plan, pool| plan.has_fault(|it| it.action == Verb::Stall(Some(pool)));
+    for pool in [Pool::Gc, Pool::ChangeFeed, Pool::ResolvedTs] {
+        let (checking, others): (Vec<_>, Vec<_>) =
+            plans.iter().partition(|plan| background::pools(plan).contains(&pool));
+        assert!(checking.iter().any(|plan| stalls(plan, pool)), "{pool:?}");
+        assert!(!others.is_empty() && !others.iter().any(|plan| stalls(plan, pool)), "{pool:?}");
+    }
+    let of_log = plans.iter().filter(|it| it.has_fault(|it| it.family() == Family::LogBackup));
+    let has_log: Vec<_> =
+        of_log.map(|it| background::pools(it).contains(&Pool::LogBackup)).collect();
+    assert!(!has_log.is_empty() && !has_log.contains(&false));
 }
 
 #[test]

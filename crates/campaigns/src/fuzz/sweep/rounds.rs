@@ -21,8 +21,8 @@ pub const PER_CLUSTER: u64 = 24;
 const SECONDS: u64 = 60;
 /// The length of a round in which one outage outlasts PD's patience.
 pub const LONG_SECONDS: u64 = 85;
-/// The first round with GC ends TiKV's consistency check, which alone sees a damaged replica before
-/// churn removes it. So a cluster with both kinds of keys begins with this many rounds without GC.
+/// The first round with GC ends TiKV's consistency check, which alone sees a damaged replica of raw
+/// keys before churn removes it. So a cluster with both kinds of keys begins with this many rounds without GC.
 pub const WITHOUT_GC: u64 = 10;
 /// The rounds with hot keys. A known bug can hang a store in them, which ends its cluster.
 const HOT_ROUNDS: [u64; 3] = [7, 16, PER_CLUSTER];
@@ -109,7 +109,7 @@ impl Keys {
             // Values of over 255 bytes are stored apart from their commit records.
             value_bytes: pick(&[40, 300], random),
             batch: random.random_ratio(1, 3),
-            change_feed: !load.gc && !load.read_paths && random.random_bool(0.5),
+            change_feed: !load.gc && load.read_paths.is_empty() && random.random_bool(0.5),
             ..load
         }
     }
@@ -181,6 +181,8 @@ pub fn probe(round: u64, load: Load, faults: &[&FaultSpec], random: &mut ChaCha8
         points: &[],
         isolates: false,
         stalls: random.random_bool(0.5),
+        // That can crash PD, which costs the round its audit.
+        polls_pd: round.is_multiple_of(6),
     }
 }
 

@@ -1,6 +1,9 @@
 //! Adds short stalls to the plan of a probe. Pure.
 
-use super::probes::Probe;
+use super::{
+    background::{self, CALM_MS},
+    probes::Probe,
+};
 use nemesis::{Fault, Pool, Scheduled, Who};
 use plan::Plan;
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
@@ -10,8 +13,6 @@ use std::ops::RangeInclusive;
 /// Some pool is stalled for about a third of the time.
 const LENGTH_MS: RangeInclusive<u64> = 30..=400;
 const GAP_MS: RangeInclusive<u64> = 100..=700;
-/// Before each of the probe's own faults, the nemesis waits for this much undisturbed service.
-const CALM_MS: u64 = 600;
 
 impl Probe {
     /// Returns true if its only faults are delays at failpoints, which stalls can replace.
@@ -24,8 +25,10 @@ impl Probe {
         let lacks_delays = plan.config.target.capabilities().build_lacks_failpoints();
         let delays = self.load.delays.iter().chain(self.points).filter(|_| lacks_delays);
         let pools: Vec<_> = delays.map(|it| Pool::of_failpoint(it)).collect();
-        if pools.is_empty() && self.stalls {
-            Pool::ALL.map(|it| on_every_store(it, plan)).into()
+        // Stalls of every pool would dilute those of the one component that a probe is about.
+        let is_aimed = !plan.is_round() && !background::pools(plan).is_empty();
+        if pools.is_empty() && self.stalls && !is_aimed {
+            Pool::FOREGROUND.map(|it| on_every_store(it, plan)).into()
         } else {
             pools
         }

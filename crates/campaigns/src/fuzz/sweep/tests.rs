@@ -41,7 +41,7 @@ fn the_first_pass_has_every_workload_and_fault_family() {
     }
     let faults = plans.iter().flat_map(|(_, plan)| &plan.faults);
     let families: BTreeSet<_> = faults.map(|it| it.fault.family().name()).collect();
-    assert_eq!(families, nemesis::FaultSpec::searchable().map(|it| it.family.name()).collect());
+    assert_eq!(families, nemesis::FaultSpec::all().iter().map(|it| it.family.name()).collect());
     for name in FIRST_PASS.iter().flat_map(|round| round.setup.stress) {
         assert!(GROUPS.iter().any(|group| group.name == *name), "{name}");
     }
