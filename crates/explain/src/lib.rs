@@ -7,6 +7,7 @@ mod attribution;
 pub mod bug;
 mod case;
 mod causes;
+mod ending;
 mod evidence;
 mod explanation;
 mod other_checks;

@@ -1,6 +1,7 @@
 //! Names a wrong response by what it returned, and by what the key's later reads returned.
 
 use crate::{
+    ending::Ending,
     scene::{Request, SECOND_NS, Scene, Sighting},
     timeline::{
         Kind::{Elected, SnapshotApplied},
@@ -46,6 +47,9 @@ pub(crate) struct Incident<'a> {
     /// Their indexes, in the order of arrival.
     pub responses: Vec<usize>,
     pub wrong: &'a Wrong,
+    pub ending: Ending,
+    /// The number of accesses after its first response that may be examined.
+    pub later_max: usize,
 }
 
 impl<'a> Incident<'a> {
@@ -188,7 +192,7 @@ impl<'a> Incident<'a> {
     /// The later correct reads of what the response missed, until that is certainly overwritten.
     pub fn reads_of_missed_states(&self) -> impl Iterator<Item = usize> {
         let (all, first, mut until_ns) = (&self.trace.accesses, self.first(), u64::MAX);
-        let later = (self.responses[0]..all.len()).take_while(move |at| {
+        let later = (self.responses[0]..all.len()).take(self.later_max).take_while(move |at| {
             let it = &all[*at];
             if it.wrote.is_some() && Some(it.invoke_ns) > first.finish_ns {
                 until_ns = until_ns.min(it.finish_ns.unwrap_or(u64::MAX));
@@ -208,17 +212,10 @@ impl<'a> Incident<'a> {
     pub fn is_final(&self, scene: &Scene<'_>) -> bool {
         if self.trace.is_fragment() {
             // Its later reads are not at hand, and among stale reads it may be just another.
-            return scene.case.checked.findings.iter().all(|it| it.kind != FindingKind::StaleRead);
+            return !scene.has_stale_reads;
         }
-        let (all, first) = (&self.trace.accesses, self.first());
-        let later = all.iter().rev().filter(|it| !it.has_failed && it.finish_ns.is_some());
-        let mut later = later.filter(|it| Some(it.invoke_ns) > first.finish_ns).peekable();
-        let stays = |it: &Access| {
-            it.wrote.is_none()
-                && (it.found == first.found || it.is_negated || it.found == Some(State::Present))
-        };
-        self.responses.iter().any(|at| all[*at].wrote.is_some())
-            || later.peek().is_some() && later.all(stays)
+        self.responses.iter().any(|at| self.trace.accesses[*at].wrote.is_some())
+            || self.ending.only_repeats(self.first())
     }
 
     /// What else explains the response, if its source was still running when the write returned.

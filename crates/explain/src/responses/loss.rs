@@ -58,8 +58,7 @@ fn sequel<'a>(scene: &Scene<'a>, incident: &Incident<'a>) -> Sequel {
         return Sequel::Returned;
     }
     let is_repeated = Some(last.invoke_ns) > first.finish_ns;
-    let mut later = all[incident.responses[0] + 1..].iter();
-    let is_overwritten = later.any(|own| own.wrote.is_some() && !own.has_failed);
+    let is_overwritten = incident.ending.last_write > Some(incident.responses[0]);
     if is_repeated || incident.is_final(scene) {
         Sequel::Missing
     } else if is_overwritten {

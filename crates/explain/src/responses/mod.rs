@@ -12,6 +12,7 @@ use crate::{
         contrast::{Difference, Tally},
         missed_writes::{self, MissedWrite},
     },
+    ending::Ending,
     evidence,
     scene::{Scene, Sighting, spread},
     symptom::{Incident, Symptom},
@@ -30,6 +31,9 @@ use text::words::counted;
 /// The sizes of the samples that are compared.
 const WRONG_MAX: usize = 200;
 const CORRECT_MAX: usize = 400;
+/// The later accesses that an incident may examine: a fixed number, and its share of the key's.
+const LATER_MIN: usize = 256;
+const LATER_PER_ACCESS: usize = 32;
 
 /// Incidents that are taken for one failure.
 struct Group<'a> {
@@ -100,16 +104,21 @@ pub(crate) fn open_questions(scene: &Scene<'_>) -> Option<String> {
 
 fn incidents<'a>(trace: &'a KeyTrace<'a>) -> Vec<Incident<'a>> {
     let mut wrong: Vec<_> = trace.wrong().filter(|(_, it, _)| it.found.is_some()).collect();
+    if wrong.is_empty() {
+        return Vec::new();
+    }
     wrong.sort_by_key(|(_, it, _)| it.finish_ns);
+    let ending = Ending::of(&trace.accesses);
     let mut all = BTreeMap::new();
     for (at, access, wrong) in wrong {
-        let new = || Incident { trace, responses: Vec::new(), wrong };
+        let new = || Incident { trace, responses: Vec::new(), wrong, ending, later_max: 0 };
         all.entry((access.found, wrong.last_write, wrong.rival, wrong.blame == Blame::Certain))
             .or_insert_with(new)
             .responses
             .push(at);
     }
-    all.into_values().collect()
+    let later_max = LATER_MIN + LATER_PER_ACCESS * trace.accesses.len() / all.len();
+    all.into_values().map(|incident| Incident { later_max, ..incident }).collect()
 }
 
 /// Samples the correct reads. Scans have at most half of the sample, although they read most keys.

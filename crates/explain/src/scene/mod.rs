@@ -7,7 +7,7 @@ use crate::{
     case::Case,
     timeline::{Event, Kind, Operation, Responder, Role},
 };
-use checker::{CallKind, trace::Access};
+use checker::{CallKind, FindingKind, trace::Access};
 use key_events::KeyEvents;
 use replication::Progress;
 use std::{cell::OnceCell, collections::BTreeMap, ops::RangeInclusive};
@@ -28,6 +28,8 @@ pub(crate) struct Scene<'a> {
     by_store: BTreeMap<(Option<u64>, Kind), Vec<&'a Event>>,
     by_key: KeyEvents<'a>,
     pub progress: OnceCell<Progress>,
+    /// True if the checker has named a stale read.
+    pub has_stale_reads: bool,
     /// The elections of each region and term.
     pub elections: BTreeMap<(u64, u64), Vec<&'a Event>>,
 }
@@ -81,6 +83,11 @@ impl<'a> Scene<'a> {
             case,
             by_key,
             progress: OnceCell::new(),
+            has_stale_reads: case
+                .checked
+                .findings
+                .iter()
+                .any(|it| it.kind == FindingKind::StaleRead),
             by_store: BTreeMap::new(),
             elections: BTreeMap::new(),
         };

@@ -22,9 +22,10 @@ pub(crate) fn rename(
     faults: &[FaultJudged],
     open: impl FnOnce() -> Option<Source>,
 ) {
+    let healings = healings(faults);
     let mut search = Search::default();
     for (index, finding) in checked.findings.iter().enumerate() {
-        if let Some(it) = Unproven::of(index, finding, faults) {
+        if let Some(it) = Unproven::of(index, finding, &healings) {
             search.unproven.entry(finding.key.0.clone()).or_default().push(it);
         }
     }
@@ -43,6 +44,21 @@ pub(crate) fn rename(
     }
 }
 
+/// The beginning of each fault, in order, with the time at which all faults so far were healed.
+fn healings(faults: &[FaultJudged]) -> Vec<(u64, u64)> {
+    let faults = faults.iter().map(|fault| &fault.seen);
+    // Churn cuts no store off, and by its end the key has long been overwritten.
+    let faults = faults.filter(|fault| fault.requested().is_none_or(|it| !it.is_background()));
+    let mut healings: Vec<_> = faults.map(|fault| (fault.begin_ns, fault.end_ns)).collect();
+    healings.sort_unstable();
+    let mut healed_ns = 0;
+    for (_, end_ns) in &mut healings {
+        healed_ns = healed_ns.max(*end_ns);
+        *end_ns = healed_ns;
+    }
+    healings
+}
+
 /// A finding of data loss without a read after healing so far.
 struct Unproven {
     index: usize,
@@ -55,18 +71,16 @@ struct Unproven {
 }
 
 impl Unproven {
-    fn of(index: usize, finding: &Finding, faults: &[FaultJudged]) -> Option<Self> {
+    fn of(index: usize, finding: &Finding, healings: &[(u64, u64)]) -> Option<Self> {
         let is_loss = matches!(finding.kind, FindingKind::LostWrite | FindingKind::Resurrected);
         let read = finding.participant(FindingRole::Observer).filter(|_| is_loss)?;
         let finish_ns = read.finish_ns?;
-        let begun = faults.iter().map(|it| &it.seen).filter(|it| it.begin_ns <= finish_ns);
-        // Churn cuts no store off, and by its end the key has long been overwritten.
-        let begun = begun.filter(|it| it.requested().is_none_or(|it| !it.is_background()));
+        let begun = &healings[..healings.partition_point(|(begin_ns, _)| *begin_ns <= finish_ns)];
         let it = Self {
             index,
             older: read.found.clone()?,
             replaced_ns: finding.participant(FindingRole::NewerWrite)?.invoke_ns,
-            healed_ns: begun.map(|it| it.end_ns).max()?,
+            healed_ns: begun.last()?.1,
             may_be_deleted: false,
         };
         let second = finding.participant(FindingRole::SawOlderToo).and_then(|it| it.finish_ns);
@@ -78,10 +92,12 @@ impl Unproven {
         at_ns > self.healed_ns.saturating_add(if is_final { 0 } else { REJOIN_NS })
     }
 
-    fn is_older(&self, value: Option<&[u8]>) -> bool {
+    fn is_older(&self, value: Option<&[u8]>, range_deleted_ns: Option<u64>) -> bool {
         match &self.older {
             Content::Value(older) => value == Some(&older.0),
-            Content::Nothing => value.is_none() && !self.may_be_deleted,
+            Content::Nothing => {
+                value.is_none() && !self.may_be_deleted && range_deleted_ns < Some(self.replaced_ns)
+            }
             Content::Something => false,
         }
     }
@@ -93,6 +109,8 @@ struct Search {
     /// When the workload stopped, and the clients that have invoked something since.
     stopped_ns: Option<u64>,
     final_readers: BTreeSet<Process>,
+    /// When the latest range delete was invoked. It may concern any key.
+    range_deleted_ns: Option<u64>,
 }
 
 impl Search {
@@ -107,8 +125,9 @@ impl Search {
             }
             WhatRef::Complete(operation, OutcomeRef::Ok(answer)) => {
                 let when = (event.time_ns, self.final_readers.contains(&event.process));
+                let range_deleted_ns = self.range_deleted_ns;
                 for (key, value) in reads(operation, answer) {
-                    self.prove(key, when, |it| it.is_older(value));
+                    self.prove(key, when, |it| it.is_older(value, range_deleted_ns));
                 }
             }
             _ => {}
@@ -126,7 +145,7 @@ impl Search {
                 }
             }
             OperationRef::Other(Operation::DeleteRange { .. }) => {
-                self.unproven.values_mut().flatten().for_each(note);
+                self.range_deleted_ns = self.range_deleted_ns.max(Some(at_ns));
             }
             _ => {}
         }

@@ -14,7 +14,7 @@ use histories::{Attempt, EventRef, FaultStep, Key, WhatRef};
 use liveness::{Observation, Outage};
 use requests::Requests;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 /// A request can take this long just to find a leader that has moved.
 pub(crate) const DETOUR_NS: u64 = 500_000_000;
@@ -89,16 +89,37 @@ impl OutageFinder {
             all.retain(|it| length_ns(it) > DETOUR_NS);
             all
         });
-        let gaps = faults.iter().filter_map(|(fault, window)| {
-            let Window { begin_ns, end_ns } = self.suspensions.awake(*window);
-            let begun = sources.iter().flatten().filter(|it| it.begin_ns <= end_ns);
-            let worst = begun.filter(|it| it.end_ns >= begin_ns).max_by_key(|it| length_ns(it))?;
-            Some(Gap { fault: *fault, region: Some(worst.region), length_ns: length_ns(worst) })
-        });
-        let gaps = gaps.collect();
+        let windows =
+            faults.iter().map(|(fault, window)| (*fault, self.suspensions.awake(*window)));
+        let gaps = longest_outages(windows.collect(), &Vec::from_iter(sources.iter().flatten()));
         let unserved_ms = sources.into_iter().map(worst_total_ns).max()? / 1_000_000;
         Some(RegionService { unserved_ms, gaps }).filter(|it| *it != RegionService::default())
     }
+}
+
+/// The longest outage that touches each fault's window, and of equally long ones the last.
+fn longest_outages(mut faults: Vec<(u64, Window)>, outages: &[&Outage]) -> Vec<Gap> {
+    faults.sort_by_key(|(_, window)| window.begin_ns);
+    let mut by_begin: Vec<usize> = (0..outages.len()).collect();
+    by_begin.sort_by_key(|index| outages[*index].begin_ns);
+    let ranked = |index: &usize| (length_ns(outages[*index]), *index);
+    let mut later = &by_begin[..];
+    let mut begun = BinaryHeap::new();
+    let mut gaps = Vec::new();
+    for (fault, Window { begin_ns, end_ns }) in faults {
+        let due = later.partition_point(|index| outages[*index].begin_ns <= begin_ns);
+        begun.extend(later[..due].iter().map(ranked));
+        later = &later[due..];
+        while begun.peek().is_some_and(|(_, index)| outages[*index].end_ns < begin_ns) {
+            begun.pop();
+        }
+        let during = later.iter().take_while(|index| outages[**index].begin_ns <= end_ns);
+        if let Some((length_ns, index)) = during.map(ranked).chain(begun.peek().copied()).max() {
+            gaps.push(Gap { fault, region: Some(outages[index].region), length_ns });
+        }
+    }
+    gaps.sort_by_key(|gap| gap.fault);
+    gaps
 }
 
 fn length_ns(outage: &Outage) -> u64 {
@@ -166,6 +187,26 @@ mod tests {
         }
         let old = finder(&[(1, "", 0, 2_000), (2, "", 2_000, 5_000), (1, "", 6_000, 8_000)]);
         assert_eq!(old.measure(&BTreeMap::new()).expect("outages").unserved_ms, 4_000);
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn the_sweep_finds_the_outage_that_a_comparison_of_all_finds(
+            faults in proptest::collection::vec((0..40_u64, 0..9_u64), 0..8),
+            outages in proptest::collection::vec((0..40_u64, 1..9_u64), 0..8),
+        ) {
+            let outages = (0..).zip(outages).map(|(region, (at, length))| (region, "", at, at + length));
+            let outages = finder(&Vec::from_iter(outages)).outages;
+            let window = |(at, length)| Window { begin_ns: at * MS, end_ns: (at + length) * MS };
+            let faults: Vec<(u64, Window)> = (0..).zip(faults.into_iter().map(window)).collect();
+            let expected = faults.iter().filter_map(|(fault, window)| {
+                let touches = |it: &&Outage| it.begin_ns <= window.end_ns && it.end_ns >= window.begin_ns;
+                let worst = outages.iter().filter(touches).max_by_key(|it| length_ns(it))?;
+                Some(Gap { fault: *fault, region: Some(worst.region), length_ns: length_ns(worst) })
+            });
+            let expected: Vec<Gap> = expected.collect();
+            proptest::prop_assert_eq!(longest_outages(faults, &Vec::from_iter(&outages)), expected);
+        }
     }
 
     #[test]

@@ -4,10 +4,14 @@
 //! In: the times of operations that succeeded, in the order of recording, and *marks*, the moments
 //! at which something happened to the cluster. Out: counts and gaps in windows. A window that
 //! begins and ends at marks is answered exactly however long ago it was. Of the time between two
-//! marks only sums are kept, so memory grows with the faults and not with the operations. It does
-//! not know what a fault is.
+//! marks only sums are kept, so memory grows with the faults and not with the operations. Each
+//! fault asks about its window, so no query goes through the times outside it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound::{Excluded, Unbounded},
+    sync::OnceLock,
+};
 
 use super::Window;
 
@@ -28,6 +32,17 @@ pub struct Successes {
     marks: BTreeSet<u64>,
     latest_ns: u64,
     recent_max: Option<usize>,
+    /// The invocations and the completions, counted when first asked for.
+    totals: OnceLock<[Totals; 2]>,
+}
+
+/// The numbers of invocations, or of completions, up to any moment.
+#[derive(Debug, Clone)]
+struct Totals {
+    /// Each cell, with the number of older ones up to its end.
+    older: Vec<(Cell, u64)>,
+    /// The times of the recent ones, sorted.
+    recent: Vec<u64>,
 }
 
 /// A mark, or the open interval between it and the next one; ordered by time.
@@ -52,6 +67,28 @@ struct Invoked {
     first_completed_ns: u64,
 }
 
+impl Totals {
+    fn of(older: impl Iterator<Item = (Cell, u64)>, recent: impl Iterator<Item = u64>) -> Self {
+        let mut total = 0;
+        let older = older.map(|(cell, count)| {
+            total += count;
+            (cell, total)
+        });
+        let mut recent: Vec<u64> = recent.collect();
+        recent.sort_unstable();
+        Self { older: older.collect(), recent }
+    }
+
+    fn older_while(&self, is_early: impl Fn(Cell) -> bool) -> u64 {
+        let early = &self.older[..self.older.partition_point(|(cell, _)| is_early(*cell))];
+        early.last().map_or(0, |(_, total)| *total)
+    }
+
+    fn recent_while(&self, is_early: impl Fn(u64) -> bool) -> u64 {
+        self.recent.partition_point(|at_ns| is_early(*at_ns)) as u64
+    }
+}
+
 impl Successes {
     /// A collection that sums up older successes between marks.
     pub fn summed_up() -> Self {
@@ -67,6 +104,7 @@ impl Successes {
 
     /// Remembers an operation that succeeded.
     pub fn push(&mut self, invoked_ns: u64, completed_ns: u64) {
+        self.totals.take();
         self.recent.push((invoked_ns, completed_ns));
         self.latest_ns = self.latest_ns.max(completed_ns);
         if self.recent_max.is_some_and(|max| self.recent.len() >= max) {
@@ -112,31 +150,37 @@ impl Successes {
         Cell { begin_ns, is_behind: mark != Some(moment_ns) }
     }
 
+    /// The number of recent operations that completed before a moment.
+    fn recent_before(&self, moment_ns: u64) -> usize {
+        self.recent.partition_point(|(_, completed_ns)| *completed_ns < moment_ns)
+    }
+
     /// The number of operations that were at least partly inside a window.
     pub fn during(&self, window: Window) -> u64 {
+        let [invoked, completed] = self.totals.get_or_init(|| {
+            let invoked = self.invoked.iter().map(|(cell, sums)| (*cell, sums.count));
+            let completed = self.completed.iter().map(|(cell, sums)| (*cell, sums.count));
+            [
+                Totals::of(invoked, self.recent.iter().map(|(invoked_ns, _)| *invoked_ns)),
+                Totals::of(completed, self.recent.iter().map(|(_, completed_ns)| *completed_ns)),
+            ]
+        });
+        let (begin, end) = (self.cell(window.begin_ns), self.cell(window.end_ns));
+        let started = invoked.older_while(|cell| cell <= end)
+            + invoked.recent_while(|at_ns| at_ns <= window.end_ns);
+        let over = completed.older_while(|cell| cell < begin)
+            + completed.recent_while(|at_ns| at_ns < window.begin_ns);
         // An operation that completed before the window was also invoked before the window's end.
-        let invoked = self.invoked.iter().filter(|(cell, _)| self.cell(window.end_ns) >= **cell);
-        let invoked: u64 = invoked.map(|(_, sums)| sums.count).sum();
-        let completed =
-            self.completed.iter().filter(|(cell, _)| **cell < self.cell(window.begin_ns));
-        let completed: u64 = completed.map(|(_, sums)| sums.count).sum();
-        let touches = |(invoked_ns, completed_ns): &&(u64, u64)| {
-            *completed_ns >= window.begin_ns && *invoked_ns <= window.end_ns
-        };
-        let recent = self.recent.iter().filter(touches).count() as u64;
-        // Operations invoked before the window's end and completed before its begin are in both
-        // sums.
-        invoked.saturating_sub(completed) + recent
+        started.saturating_sub(over)
     }
 
     /// The number of operations that completed inside a window, its begin excluded.
     pub fn completed_in(&self, window: Window) -> usize {
-        let by = |moment_ns: u64| {
-            let cells = self.completed.iter().filter(|(cell, _)| **cell <= self.cell(moment_ns));
-            let recent = self.recent.partition_point(|(_, completed)| *completed <= moment_ns);
-            cells.map(|(_, sums)| sums.count as usize).sum::<usize>() + recent
-        };
-        by(window.end_ns) - by(window.begin_ns)
+        let end = self.cell(window.end_ns);
+        let later = self.completed.range((Excluded(self.cell(window.begin_ns)), Unbounded));
+        let older = later.take_while(|(cell, _)| **cell <= end).map(|(_, sums)| sums.count);
+        let by = |moment_ns| self.recent.partition_point(|(_, completed)| *completed <= moment_ns);
+        older.sum::<u64>() as usize + by(window.end_ns).saturating_sub(by(window.begin_ns))
     }
 
     /// The longest time between two completions that touches a window. It counts from the window's
@@ -157,8 +201,12 @@ impl Successes {
             last_ns: completed_ns,
             longest_gap_ns: 0,
         };
-        let older = self.completed.iter().map(|(cell, sums)| (*cell, *sums));
-        let recent = self.recent.iter().map(|(_, completed_ns)| {
+        // Of the completions before the window, only the last matters.
+        let last_before = self.completed.range(..begin).next_back();
+        let older = last_before.into_iter().chain(self.completed.range(begin..));
+        let older = older.map(|(cell, sums)| (*cell, *sums));
+        let first = self.recent_before(window.begin_ns).saturating_sub(1);
+        let recent = self.recent[first..].iter().map(|(_, completed_ns)| {
             // Each recent one is its own cell, so that windows need no marks.
             (Cell { begin_ns: *completed_ns, is_behind: false }, one(*completed_ns))
         });
@@ -185,13 +233,22 @@ impl Successes {
 
     /// The completion time of the first operation that was invoked inside a window.
     pub fn first_invoked_in(&self, window: Window) -> Option<u64> {
-        let older = self.invoked.range(self.cell(window.begin_ns)..);
-        let end = self.cell(window.end_ns);
-        let older = older.take_while(|(cell, _)| **cell <= end);
-        let older = older.map(|(_, sums)| sums.first_completed_ns);
+        if window.begin_ns > window.end_ns {
+            return None;
+        }
         let inside = window.begin_ns..=window.end_ns;
-        let recent = self.recent.iter().filter(|(invoked_ns, _)| inside.contains(invoked_ns));
-        older.chain(recent.map(|(_, completed_ns)| *completed_ns)).min()
+        let mut later = self.recent[self.recent_before(window.begin_ns)..].iter();
+        let recent = later.find(|(invoked_ns, _)| inside.contains(invoked_ns));
+        let mut first_ns = recent.map(|(_, completed_ns)| *completed_ns);
+        let cells = self.cell(window.begin_ns)..=self.cell(window.end_ns);
+        for (cell, sums) in self.invoked.range(cells) {
+            // Operations that were invoked after a completion cannot complete before it.
+            if first_ns.is_some_and(|first_ns| first_ns < cell.begin_ns) {
+                break;
+            }
+            first_ns = Some(sums.first_completed_ns.min(first_ns.unwrap_or(u64::MAX)));
+        }
+        first_ns
     }
 }
 
@@ -217,7 +274,7 @@ mod tests {
             let mut summed = Successes { recent_max: Some(recent_max), ..Successes::default() };
             let marks: Vec<u64> = marks.into_iter().map(|mark| mark * second).collect();
             let mut coming = marks.iter().peekable();
-            for (invoked, completed) in operations {
+            for &(invoked, completed) in &operations {
                 while let Some(mark) = coming.next_if(|mark| **mark <= completed) {
                     summed.mark(*mark);
                 }
@@ -232,6 +289,11 @@ mod tests {
             for (at, begin_ns) in marks.iter().enumerate() {
                 for end_ns in &marks[at..] {
                     let window = Window { begin_ns: *begin_ns, end_ns: *end_ns };
+                    let inside = *begin_ns..=*end_ns;
+                    let invoked = operations.iter().find(|it| inside.contains(&it.0));
+                    prop_assert_eq!(whole.first_invoked_in(window), invoked.map(|it| it.1));
+                    let touching = operations.iter().filter(|it| it.0 <= *end_ns && it.1 >= *begin_ns);
+                    prop_assert_eq!(whole.during(window), touching.count() as u64);
                     prop_assert_eq!(whole.first_invoked_in(window), summed.first_invoked_in(window));
                     prop_assert_eq!(whole.during(window), summed.during(window));
                     prop_assert_eq!(whole.completed_in(window), summed.completed_in(window));
