@@ -40,6 +40,19 @@ fn a_stale_read_leads_to_the_paused_leader() {
     reader.sees("#replicas", "paused");
     reader.press("F");
     reader.sees("#step h3", &format!("{store} was paused"));
+    // Each event of the explanation leads to itself, and not to an operation of the same moment.
+    let links =
+        "[...document.querySelectorAll('.happenings a')].map(it => [it.href, it.textContent])";
+    for link in reader.browser.evaluate(links).as_array().expect("links") {
+        reader
+            .browser
+            .evaluate(&format!("location.href = {}; new Promise(requestAnimationFrame)", link[0]));
+        let title = reader.text("#step h3");
+        assert!(link[1].as_str().expect("a text").contains(&title), "{link}: {title}");
+    }
+    reader.open(&reader.url("#bug=old-value"));
+    reader.sees("#linked-bug", "This link leads to old-value");
+    reader.sees("#step", "Wrong response");
     reader.finish("stale-read");
 }
 
@@ -78,6 +91,8 @@ fn the_edges_of_a_cycle_lead_back_to_its_first_transaction() {
     let read = reader.text("#step table .current td:nth-child(2)");
     reader.click("#step table .current td:last-child a");
     reader.sees("#step table .current", &read.replace("read → ", "write "));
+    let verdict = reader.place.verdict_json();
+    reader.assert_marks_are_those_of(&verdict);
     reader.finish("cycle");
 }
 
@@ -139,5 +154,11 @@ fn an_episode_is_stepped_through() {
         }
         reader.press("ArrowRight");
     }
+    let finding = &verdict["interleavings"]["findings"][0];
+    reader.open(&reader.url(&format!("#bug=episode-{}", finding["number"])));
+    reader.sees("#linked-bug", finding["sentence"].as_str().expect("a sentence"));
+    assert_eq!(reader.string("document.getElementById('episode').value"), "1");
+    reader.open(&reader.url("#bug=absent"));
+    reader.sees("#linked-bug", "no finding named absent");
     reader.finish("episode");
 }

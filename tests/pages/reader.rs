@@ -2,8 +2,8 @@
 
 use super::{Browser, axe, look};
 use crate::place::Place;
-use serde_json::json;
-use std::path::PathBuf;
+use serde_json::{Value, json};
+use std::{collections::BTreeSet, path::PathBuf};
 
 /// True once the explorer has started.
 pub const READY: &str = "document.getElementById('explorer')?.hidden === false";
@@ -131,6 +131,24 @@ impl Reader {
         }
         let expected = allowed.split(" or ").next().unwrap_or_default();
         assert!(mark.is_none_or(|it| it.contains(expected)), "{both}");
+    }
+
+    /// Steps through all wrong responses, and asserts that they are the verdict's wrong transactions,
+    /// each at the key that the verdict names.
+    pub fn assert_marks_are_those_of(&mut self, verdict: &Value) {
+        let named = verdict["explanations"][0]["wrong-transactions"].as_array().expect("a list");
+        let named = named.iter().map(|it| (it["operation"].to_string(), it["key"].as_str()));
+        let named: BTreeSet<_> =
+            named.map(|(event, key)| (event, key.expect("a key").to_owned())).collect();
+        self.open(&self.url("#at=0"));
+        let mut marked = BTreeSet::new();
+        let is_last = "document.querySelector('[aria-label=\"Next violation\"]').ariaDisabled";
+        while self.string(is_last) == "false" {
+            self.press("v");
+            let event = self.string("new URLSearchParams(location.hash.slice(1)).get('op')");
+            assert!(marked.insert((event, self.fact("Key"))), "{marked:?}");
+        }
+        assert_eq!(marked, named);
     }
 
     /// Checks the console, and then the page as it opens, at each width.

@@ -79,10 +79,12 @@ fn missed_commits() -> String {
 fn each_marked_read_of_a_transaction_is_the_one_that_the_verdict_names() {
     let place = Place::new();
     std::fs::write(place.at("history.jsonl"), missed_commits()).expect("written");
+    let verdict = place.command("check --json history.jsonl").output().expect("it runs").stdout;
     let mut reader = Reader::of(place, "history.jsonl");
     for number in 1..=3 {
         reader.sees("#step", &format!("Wrong response {number} of 3"));
         assert_eq!(reader.fact("Key"), "m", "wrong response {number}");
         reader.press("v");
     }
+    reader.assert_marks_are_those_of(&serde_json::from_slice(&verdict).expect("JSON"));
 }

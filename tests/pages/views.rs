@@ -1,6 +1,10 @@
 //! Selecting, zooming and linking in the explorer.
 
-use super::{axe, causes::with_defect, reader::Reader};
+use super::{
+    axe,
+    causes::with_defect,
+    reader::{READY, Reader},
+};
 use serde_json::json;
 
 fn valid_run() -> Reader {
@@ -48,6 +52,14 @@ fn any_part_of_a_valid_run_can_be_selected() {
         reader.enter("at", range);
         reader.sees("#notice", "Time takes a number or a range");
     }
+    let url = reader.url("");
+    reader.browser.open("about:blank", 320, false);
+    reader.browser.open(&url, 320, false);
+    reader.browser.wait_for(READY);
+    let edges = "[...document.querySelectorAll('.moves button')].map(it => it.getBoundingClientRect().right)";
+    let edge = reader.browser.evaluate(&format!("Math.max(...{edges})"));
+    assert!(edge.as_f64().is_some_and(|edge| edge <= 320.0), "a button ends at {edge}");
+    reader.open(&url);
     reader.enter("key", "no such key");
     reader.sees("#notice", "No operation matches");
     reader.finish("valid-run");

@@ -18,6 +18,12 @@ pub trait Caller {
         Ok(())
     }
 
+    /// Returns false if few of its runs get a `report.html`. For the others, the checks gather what
+    /// the page needs, which takes memory but saves reading the history again.
+    fn expects_page(&self) -> bool {
+        true
+    }
+
     /// Waits for the checks. A caller that must react to signals meanwhile runs them on another
     /// thread.
     fn await_checks(

@@ -1,6 +1,6 @@
 //! [`Checks`]: how much of a run directory the checks read.
 
-use judge::{JudgeError, Judging, Verdict};
+use judge::{JudgeError, Judging, Listener, Verdict};
 use run_directory::RunDirectory;
 
 /// How a history that this process has recorded is checked.
@@ -25,14 +25,19 @@ impl Default for Checks {
 }
 
 impl Checks {
-    pub(crate) fn run(self, directory: &RunDirectory) -> Result<Verdict, JudgeError> {
+    /// A run that is checked without its logs is reported later, so its listener sees nothing.
+    pub(crate) fn run(
+        self,
+        directory: &RunDirectory,
+        listener: &mut dyn Listener,
+    ) -> Result<Verdict, JudgeError> {
         let mut judging = Judging::default();
         match self {
             Self::WithServerLogs { counterexamples_max } => {
                 if let Some(max) = counterexamples_max {
                     judging.options.counterexamples_max = max;
                 }
-                judge::check_recorded(directory, &judging)
+                judge::check_recorded_with(directory, &judging, listener)
             }
             Self::HistoryOnly => match judge::check_history(&directory.history(), &judging) {
                 Err(JudgeError::MalformedHistory(_)) => judge::check_recorded(directory, &judging),

@@ -30,8 +30,8 @@ pub use checks::Checks;
 pub use options::OutputOptions;
 pub use reporting::{Report, report_later};
 
-use judge::{JudgeError, Verdict};
-use report::ReportError;
+use judge::{JudgeError, Listener, Verdict};
+use report::{ReportError, html::Gathered};
 use run::{Cluster, FittedPlan, RunError};
 
 /// Runs a plan on its cluster, checks the history, and reports the verdict.
@@ -48,13 +48,25 @@ pub fn run<C: Caller>(
     caller.recorded().map_err(HarnessError::Caller)?;
 
     // Reads the history back from disk, so that the verdict is about the file that users share.
-    let check = move || checks.run(&directory);
+    let expects_page = caller.expects_page();
+    let (hand_over, for_page) = std::sync::mpsc::channel();
+    let check = move || {
+        let mut gathered = Gathered::of(&directory.history());
+        let listener: &mut dyn Listener = if expects_page { &mut gathered } else { &mut () };
+        let checked = checks.run(&directory, listener);
+        // A caller that was interrupted no longer waits.
+        let _ = hand_over.send(gathered);
+        checked
+    };
     let mut checked = caller.await_checks(check).map_err(HarnessError::Caller)?;
     let report = caller.checked(&mut checked, &troubles).map_err(HarnessError::Caller)?;
 
     // Writes verdict.json and report.html, and prints the summary.
+    let gathered = for_page.try_recv().unwrap_or_default();
     let verdict = match report {
-        Some(report) => report.publish(checked, &troubles).map_err(HarnessError::Report)?,
+        Some(report) => {
+            report.publish_with(checked, &troubles, gathered).map_err(HarnessError::Report)?
+        }
         None => checked.map_err(HarnessError::Check)?,
     };
     Ok(Outcome { verdict, troubles })

@@ -2,7 +2,7 @@
 
 use crate::Checks;
 use judge::{JudgeError, RunVerdict, Verdict};
-use report::{Output, ReportError};
+use report::{Output, ReportError, html::Gathered};
 use run_directory::RunDirectory;
 
 /// The report of one run.
@@ -32,8 +32,19 @@ impl Report {
         checked: Result<Verdict, JudgeError>,
         troubles: &[String],
     ) -> Result<Verdict, ReportError> {
+        self.publish_with(checked, troubles, Gathered::default())
+    }
+
+    /// Like [`Self::publish`], with what the checks have gathered for the page.
+    pub(crate) fn publish_with(
+        &self,
+        checked: Result<Verdict, JudgeError>,
+        troubles: &[String],
+        gathered: Gathered,
+    ) -> Result<Verdict, ReportError> {
         let Self { directory, repeat, summary, has_page } = self;
-        report::conclude(directory, checked, troubles, repeat, *summary, *has_page)
+        let page = has_page.then_some(gathered);
+        report::conclude(directory, checked, troubles, repeat, *summary, page)
     }
 }
 
@@ -44,7 +55,8 @@ pub fn report_later(
     troubles: &[String],
     repeat: String,
 ) -> Result<RunVerdict, ReportError> {
-    let checked = Checks::default().run(directory);
-    let verdict = Report::new(directory, repeat).publish(checked, troubles)?;
+    let mut gathered = Gathered::of(&directory.history());
+    let checked = Checks::default().run(directory, &mut gathered);
+    let verdict = Report::new(directory, repeat).publish_with(checked, troubles, gathered)?;
     Ok(verdict.result())
 }

@@ -85,18 +85,30 @@ pub fn unreadable(history: &Path, error: &ReadError) -> JudgeError {
     }
 }
 
-impl Input<'_> {
-    pub fn open(self) -> Result<Source, JudgeError> {
-        let Judging { named, reading, mut conventions, .. } = *self.judging;
+impl Judging {
+    /// Opens a history as its check does, so that values are spelled as in the verdict.
+    pub fn open(&self, path: &Path) -> Result<Source, JudgeError> {
+        let Self { named, reading, mut conventions, .. } = *self;
         let open = if named { histories::source::stream } else { histories::source::stream_found };
-        let source = open(self.path, reading).map_err(|error| unreadable(self.path, &error))?;
+        let source = open(path, reading).map_err(|error| unreadable(path, &error))?;
         conventions.literal_values = true;
         Ok(source.assuming(conventions))
+    }
+}
+
+/// Returns false for a pipe, which can be read only once.
+pub fn can_reread(history: &Path) -> bool {
+    (history.is_file() || history.is_dir()) && history != Path::new("-")
+}
+
+impl Input<'_> {
+    pub fn open(self) -> Result<Source, JudgeError> {
+        self.judging.open(self.path)
     }
 
     /// Returns false for a pipe.
     pub fn can_reread(self) -> bool {
-        (self.path.is_file() || self.path.is_dir()) && self.path != Path::new("-")
+        can_reread(self.path)
     }
 
     /// Opens the history again, if that is possible.

@@ -1,7 +1,8 @@
 //! Concludes a run: prints its summary, and writes its verdict, counterexamples and page.
 
 use crate::{
-    ReportError, html,
+    ReportError,
+    html::{self, Focus, Gathered},
     terminal::{
         context::{Extent, RunContext},
         details, ending,
@@ -45,14 +46,15 @@ pub fn print_summary(judged: &Verdict, around: &RunContext, output: Output) {
 /// Tells what a run was judged to be, and returns the verdict. `troubles` are the target's own,
 /// `repeat` is the command that repeats the run. The verdict is printed before any file is
 /// written, and is returned even if a file beside it cannot be written.
-/// A checked history gets its `report.html` only if `has_page`.
+/// A checked history gets its `report.html` only if there is a `page`, which may have been gathered
+/// during the check.
 pub fn conclude(
     run: &RunDirectory,
     judged: Result<Verdict, JudgeError>,
     troubles: &[String],
     repeat: &str,
     output: Output,
-    has_page: bool,
+    page: Option<Gathered>,
 ) -> Result<Verdict, ReportError> {
     let mut judged = match judged {
         Ok(judged) => judged,
@@ -71,8 +73,9 @@ pub fn conclude(
     let listed = if output.per_key { KeysListed::All } else { KeysListed::Remarkable };
     complain(judged.write(&run.verdict(), listed));
     complain(counterexamples::write_with_faults(&judged, run.path(), &[], || html::open(run).ok()));
-    if has_page {
-        complain(html::write_report(run, Ok(&judged)));
+    let has_page = page.is_some();
+    if let Some(gathered) = page {
+        complain(html::write_focused(run, Ok(&judged), &Focus::default(), gathered));
     }
     if output.json {
         text::data(judged.json(KeysListed::None)?);
@@ -123,11 +126,11 @@ mod tests {
             &["a trouble".into()],
             "",
             Output::default(),
-            true,
+            Some(Gathered::default()),
         );
         assert_eq!(verdict.expect("a verdict").result(), RunVerdict::Invalid);
         std::fs::remove_dir_all(run.verdict()).expect("removed");
-        conclude(&run, judge::check_recorded(&run, &judging), &[], "", Output::default(), true)
+        conclude(&run, judge::check_recorded(&run, &judging), &[], "", Output::default(), None)
             .expect("a verdict");
         assert!(Verdict::read(&run).expect("readable").is_some());
     }
@@ -140,7 +143,7 @@ mod tests {
         let concluded = |history: String| {
             std::fs::write(run.history(), history).expect("written");
             let judged = judge::check_history(&run.history(), &Judging::default());
-            conclude(&run, judged, &[], "", Output::default(), true)
+            conclude(&run, judged, &[], "", Output::default(), Some(Gathered::default()))
         };
         let refused = concluded(format!("{header}{{\"index\":7}}\n")).expect_err("refused");
         assert!(matches!(refused, ReportError::Judge(JudgeError::MalformedHistory(_))));

@@ -1,12 +1,15 @@
 //! The report of a run: a summary that fits a terminal, and a page.
 //!
 //! In: a [`judge::Verdict`], and the paths of its run's files. Out: lines for stdout (`terminal`),
-//! and `report.html` ([`html`]), which is built from the parts in [`pages`]. It decides nothing.
+//! a history as text ([`listing`]), and `report.html` ([`html`]), which is built from the parts in
+//! [`pages`]. It decides nothing.
 
 mod conclusion;
 mod error;
 pub mod html;
+pub mod listing;
 pub mod pages;
+mod projection;
 mod terminal;
 
 pub use conclusion::{Output, conclude, print_summary};

@@ -14,6 +14,7 @@ use campaigns::{
     redacted_run::RedactedRun,
 };
 use histories::Source;
+pub use judge::can_reread;
 use judge::{Judging, Verdict, diagnosis::counterexamples, merge::parts::kept};
 use plan::{Plan, config::shell_word};
 use report::{Output, RunContext, budget_flags};
@@ -356,23 +357,10 @@ fn print_table(judgements: &[(PathBuf, Verdict)], refused: &[(PathBuf, Failure)]
 
 /// Opens the history that a path names.
 pub fn open(path: &Path, reading: ReadArgs) -> Result<Source, Failure> {
-    let history = named_run::history(path)?;
-    let open =
-        if path.is_dir() { histories::source::stream_found } else { histories::source::stream };
-    let source =
-        open(&history, reading.options()).map_err(|it| judge::unreadable(&history, &it))?;
-    // Values are spelled as in the verdict.
-    let mut conventions = reading.conventions();
-    conventions.literal_values = true;
-    Ok(source.assuming(conventions))
+    Ok(reading.judging(path).open(&named_run::history(path)?)?)
 }
 
 /// Opens a history that was read before, unless it is a pipe.
 pub fn reopen(path: &Path, reading: ReadArgs) -> Option<Source> {
     can_reread(path).then(|| open(path, reading).ok())?
-}
-
-/// Returns false for a pipe, which can be read only once.
-pub fn can_reread(path: &Path) -> bool {
-    (path.is_file() || path.is_dir()) && path != Path::new("-")
 }

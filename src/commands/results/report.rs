@@ -9,7 +9,7 @@ use campaigns::redacted_run::RedactedRun;
 use judge::Verdict;
 use report::{
     Output, RunContext,
-    html::{Focus, assessed, key_name, link, of_history, write_focused},
+    html::{Focus, Gathered, assessed_with, key_name, link, of_history, write_focused},
 };
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
@@ -44,12 +44,13 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         return Ok(Exit::Valid);
     };
     let source = copy.map_or(&run, RedactedRun::directory);
-    let judged = match assessed(source) {
+    let mut gathered = Gathered::of(&source.history());
+    let judged = match assessed_with(source, &mut gathered) {
         // The page of the later release stays.
         Err(later @ judge::JudgeError::LaterVerdict { .. }) => return Err(later.into()),
         judged => judged,
     };
-    let written = write_focused(source, judged.as_ref(), focus).map_err(Failure::from);
+    let written = write_focused(source, judged.as_ref(), focus, gathered).map_err(Failure::from);
     let written = written.and_then(|page| match copy {
         Some(copy) => keep_page(&page, copy, &run),
         None => Ok(page),
@@ -101,8 +102,7 @@ fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Verdi
         return Err(Failure::new(Exit::NoInput, sentence));
     }
     let history = named_run::history(path).map_err(|_| no_run(path))?;
-    let judged = judge::check_history(&history, &args.reading.judging(path))?;
-    let page = of_history(&history, check::open(path, args.reading)?, &judged, focus)?;
+    let (page, judged) = of_history(&history, &args.reading.judging(path), focus)?;
     let name = path.file_name().unwrap_or("history".as_ref()).display();
     let file = Path::new(".").join(format!("{name}.report.html"));
     OutputKind::Report.write(&file, page.as_bytes(), &[history])?;
@@ -112,7 +112,7 @@ fn write_for_history(args: &ReportArgs, focus: &Focus) -> Result<(PathBuf, Verdi
 fn focus(args: &ReportArgs) -> Focus {
     // The page selects all keys that an ambiguous part matches.
     let key = args.key.as_deref().filter(|_| check::can_reread(&args.run));
-    let key = key.map(|part| listing::keys::resolve(args, part).unwrap_or_else(|_| part.into()));
+    let key = key.map(|part| listing::resolve_key(args, part).unwrap_or_else(|_| part.into()));
     let during_ns = args.during.as_ref().map(|it| {
         it.start().saturating_mul(NS_PER_MS)..=it.end().saturating_add(1).saturating_mul(NS_PER_MS)
     });

@@ -47,6 +47,11 @@ impl KeySpace {
         true
     }
 
+    /// Returns true if the region of some key is known.
+    pub fn has_regions(&self) -> bool {
+        self.encoding.is_some() || !self.served.is_empty()
+    }
+
     pub fn lineage(&self, key: &[u8]) -> Option<Lineage<'_>> {
         let ((mode, api), Intervals { all, reports }) = (self.encoding?, &self.intervals);
         let key = mode.in_regions(api, key);

@@ -11,6 +11,7 @@ mod clock;
 mod event;
 mod fact;
 mod faults;
+mod follower;
 mod intervals;
 mod key_space;
 mod lineage;
@@ -34,6 +35,7 @@ pub use changes::RoleChange;
 pub(crate) use checksums::Checksum;
 pub use clock::SIMULATED_EPOCH_MS;
 pub use event::{Campaign, Event, Kind, LogRef};
+pub use follower::Follower;
 pub use lineage::{Lineage, RegionChange};
 pub use logs::{
     Line, LogEntry, Repetition, format_line, repetitions, visit_fatal_lines, visit_logged_events,
@@ -78,6 +80,11 @@ impl Timeline {
     pub fn operation(&self, event: u64) -> Option<&Operation> {
         let found = self.operations.binary_search_by_key(&event, |it| it.event);
         found.ok().map(|at| &self.operations[at])
+    }
+
+    /// Returns false if no operation has a responder or a region, as in most imported histories.
+    pub fn locates_operations(&self) -> bool {
+        !self.attempts.is_empty() || self.keys.has_regions()
     }
 
     /// The region that held a client's key.

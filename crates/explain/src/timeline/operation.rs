@@ -1,5 +1,7 @@
 //! A client's operation on the timeline, and its attempts at the stores.
 
+use crate::timeline::units::quoted;
+use histories::{Attempt, EventRef, OperationRef, OutcomeRef};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -24,6 +26,47 @@ pub struct Operation {
     pub is_read: bool,
     /// Its part of the timeline's attempts.
     pub(crate) attempts: Range<u32>,
+}
+
+impl Operation {
+    pub(super) fn invoked(event: EventRef<'_>, client: u64, request: OperationRef<'_>) -> Self {
+        Self {
+            event: event.index,
+            client: histories::number_in_file(client),
+            name: request.name(),
+            invoke_ns: event.time_ns,
+            finish_ns: None,
+            outcome: Outcome::Info,
+            error: None,
+            is_read: request.is_read(),
+            attempts: 0..0,
+        }
+    }
+
+    /// Adds its response, and appends the attempts that name their stores to those that are `kept`.
+    pub(super) fn complete(
+        &mut self,
+        event: EventRef<'_>,
+        outcome: OutcomeRef<'_>,
+        attempts: &[Attempt],
+        kept: &mut Vec<StoreAttempt>,
+    ) {
+        let first = kept.len() as u32;
+        for attempt in attempts {
+            if let Attempt { store: Some(store), region, begin_ns, end_ns, .. } = *attempt {
+                let is_ok = attempt.error.is_none();
+                kept.push(StoreAttempt { store, region, begin_ns, end_ns, is_ok });
+            }
+        }
+        self.attempts = first..kept.len() as u32;
+        self.finish_ns = Some(event.time_ns);
+        self.error = event.error.map(|error| quoted(error).into());
+        self.outcome = match outcome {
+            OutcomeRef::Ok(_) => Outcome::Ok,
+            OutcomeRef::Fail => Outcome::Fail,
+            OutcomeRef::Info => Outcome::Info,
+        };
+    }
 }
 
 /// The outcome of an operation.

@@ -11,16 +11,13 @@ use crate::timeline::{
     routes::Routes,
     samples::Samples,
     series::Series,
-    units::{MS, quoted},
+    units::MS,
 };
-use histories::{Attempt, EventRef, OperationRef, OutcomeRef, Process, WhatRef};
+use histories::{Attempt, EventRef, OperationRef, Process, WhatRef};
 use proto::keys::KeyMode;
 use run_directory::RunDirectory;
 use rustc_hash::FxBuildHasher;
-use std::{
-    collections::{BTreeSet, HashMap},
-    ops::Range,
-};
+use std::collections::{BTreeSet, HashMap};
 
 /// The number of keys whose regions are remembered from attempts.
 const SERVED_KEYS_MAX: usize = 100_000;
@@ -35,8 +32,6 @@ pub struct Recording {
     open: HashMap<u64, usize, FxBuildHasher>,
     served: HashMap<Vec<u8>, Series<u64>, FxBuildHasher>,
     faults: Faults,
-    /// The open operations of a second reading, by client.
-    followed: HashMap<u64, Operation, FxBuildHasher>,
 }
 
 impl Recording {
@@ -47,54 +42,15 @@ impl Recording {
             (WhatRef::FaultComplete(step), _) => self.faults.observe(event.time_ns, step, true),
             (WhatRef::Invoke(operation), Process::Client(client)) => {
                 self.open.insert(client, self.operations.len());
-                self.operations.push(Operation {
-                    event: event.index,
-                    client: histories::number_in_file(client),
-                    name: operation.name(),
-                    invoke_ns: event.time_ns,
-                    finish_ns: None,
-                    outcome: Outcome::Info,
-                    error: None,
-                    is_read: operation.is_read(),
-                    attempts: 0..0,
-                });
+                self.operations.push(Operation::invoked(event, client, operation));
             }
             (WhatRef::Complete(request, outcome), Process::Client(client)) => {
                 let Some(at) = self.open.remove(&client) else { return };
-                let attempts = self.keep(request, attempts);
-                let operation = &mut self.operations[at];
-                (operation.finish_ns, operation.attempts) = (Some(event.time_ns), attempts);
-                operation.error = event.error.map(|it| quoted(it).into());
-                operation.outcome = match outcome {
-                    OutcomeRef::Ok(_) => Outcome::Ok,
-                    OutcomeRef::Fail => Outcome::Fail,
-                    OutcomeRef::Info => Outcome::Info,
-                };
+                self.note_region(request, attempts);
+                self.operations[at].complete(event, outcome, attempts, &mut self.attempts);
             }
             (_, Process::Nemesis) => {}
         }
-    }
-
-    /// Takes the next event of a second reading, and keeps only the open operations. Returns the one
-    /// that completed, whose responder the timeline can find until the next call.
-    pub fn follow(
-        &mut self,
-        timeline: &mut Timeline,
-        event: EventRef<'_>,
-        attempts: &[Attempt],
-    ) -> Option<Operation> {
-        let Process::Client(client) = event.process else { return None };
-        self.operations.extend(self.followed.remove(&client));
-        self.observe(event, attempts);
-        let operation = self.operations.drain(..).next_back()?;
-        if operation.finish_ns.is_none() {
-            self.open.insert(client, 0);
-            self.followed.insert(client, operation);
-            return None;
-        }
-        timeline.attempts = std::mem::take(&mut self.attempts);
-        timeline.routes.observe(&operation);
-        Some(operation)
     }
 
     /// The number of operations so far.
@@ -163,8 +119,8 @@ impl Recording {
         }
     }
 
-    fn keep(&mut self, request: OperationRef<'_>, attempts: &[Attempt]) -> Range<u32> {
-        let Some(last) = attempts.last() else { return 0..0 };
+    fn note_region(&mut self, request: OperationRef<'_>, attempts: &[Attempt]) {
+        let Some(last) = attempts.last() else { return };
         if let (Some(key), Some(region), None) = (only_key(request), last.region, &last.error) {
             if let Some(regions) = self.served.get_mut(key) {
                 regions.set(last.begin_ns, region);
@@ -172,27 +128,6 @@ impl Recording {
                 self.served.entry(key.to_vec()).or_default().set(last.begin_ns, region);
             }
         }
-        let first = self.attempts.len() as u32;
-        self.attempts.extend(attempts.iter().filter_map(|it| {
-            let Attempt { store, region, begin_ns, end_ns, .. } = *it;
-            Some(StoreAttempt {
-                store: store?,
-                region,
-                begin_ns,
-                end_ns,
-                is_ok: it.error.is_none(),
-            })
-        }));
-        first..self.attempts.len() as u32
-    }
-}
-
-impl Timeline {
-    /// Prepares the timeline for [`Recording::follow`].
-    #[must_use]
-    pub fn without_operations(self) -> Self {
-        let routes = Routes::of(&[], &self.events);
-        Self { operations: Vec::new(), attempts: Vec::new(), routes, ..self }
     }
 }
 

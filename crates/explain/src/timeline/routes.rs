@@ -17,6 +17,12 @@ pub(crate) fn waited_for(resume_ns: u64, (begin_ns, end_ns): (u64, u64)) -> bool
         && end_ns.checked_sub(resume_ns).is_some_and(|it| it <= BACKLOG_NS)
 }
 
+/// Returns false for an operation that [`Routes::observe`] ignores, whenever stores were resumed.
+pub(crate) fn may_change_route(operation: &Operation) -> bool {
+    let took_ns = operation.finish_ns.unwrap_or(0).saturating_sub(operation.invoke_ns);
+    operation.outcome != Outcome::Ok || took_ns >= WAITED_NS
+}
+
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Routes {
     /// For each client, the times of its last request that waited, unless one has failed since.

@@ -3,7 +3,7 @@
 //! A short history is gathered while it is checked. A longer one is read again if it has failed:
 //! whole if that takes little memory, or else only its invalid keys and a sample of the others.
 
-use crate::{JudgeError, OPERATIONS, Verdict, input::Input, reading::EventReader};
+use crate::{Calls, JudgeError, OPERATIONS, Verdict, input::Input, reading::EventReader};
 use checker::{Collector, History, HistoryVerdict, KeyVerdict, Options, Validity, trace::KeyTrace};
 use evidence::{Header, MalformedRecord, header::Ask};
 use explain::{
@@ -36,8 +36,6 @@ pub(crate) struct Gathered {
     transactions: TransactionLog,
     operations_max: usize,
     is_cut: bool,
-    /// True if the history was read again for the keys that the checker alone selects.
-    is_of_checked_keys: bool,
 }
 
 impl EventReader for Gathered {
@@ -83,7 +81,6 @@ impl Gathered {
         } else {
             history = input.read_keys(&keys, |_, _| {})?;
         }
-        self.is_of_checked_keys = true;
         Ok(history)
     }
 
@@ -121,14 +118,14 @@ pub fn run_of(history: &Path) -> Option<RunDirectory> {
     (is_history && (run.plan().exists() || run.samples().exists())).then_some(run)
 }
 
-/// Explains a run's failures. `whole` is its history, unless a part of that was forgotten.
+/// Explains a run's failures. Calls that it needs and that were forgotten are read again.
 pub(crate) fn add(
     run: &mut Verdict,
     input: Input<'_>,
     options: &Options,
     header: &Header,
     mut gathered: Gathered,
-    mut whole: Option<History>,
+    calls: &mut Calls,
 ) -> Timeline {
     if run.failure().is_none() {
         return Timeline::default();
@@ -140,17 +137,24 @@ pub(crate) fn add(
         .flat_map(|it| it.differences.iter().chain(&it.before_catching_up));
     let differing: BTreeSet<_> = differences.map(|it| &it.key.0).collect();
     let keys = traced_keys(&run.checked, &differing);
-    whole.take_if(|_| gathered.is_of_checked_keys && !differing.is_empty());
+    let traced_invalid = keys.iter().filter(|key| key.validity == Validity::Invalid).count();
+    // The checker selected its keys without knowing those that differ.
+    if matches!(calls, Calls::OfInvalidKeys(_)) && !differing.is_empty() {
+        *calls = Calls::Forgotten;
+    }
     let needs_operations = !keys.is_empty() || run.checked.validity == Validity::Invalid;
     let fits = run.operation_count() <= OPERATIONS_MAX as u64;
     if (needs_operations || fits)
-        && (gathered.is_cut || whole.is_none() && !keys.is_empty())
+        && (gathered.is_cut || calls.history().is_none() && !keys.is_empty())
         && input.can_reread()
     {
         let traced = keys.iter().map(|it| it.key.0.clone()).collect();
         // If the file has changed, the findings alone are explained.
-        if let Ok(again) = Gathered::again(input, &traced, fits) {
-            (whole, gathered) = (Some(again.0), again.1);
+        if let Ok((history, again)) = Gathered::again(input, &traced, fits) {
+            gathered = again;
+            if !matches!(calls, Calls::All(_)) {
+                *calls = Calls::OfInvalidKeys(history);
+            }
         }
     }
     gathered.transactions.is_cut = gathered.is_cut;
@@ -162,15 +166,21 @@ pub(crate) fn add(
         .iter()
         .flat_map(crate::measurements::transaction_evidence::Evidence::missing_commits)
         .collect();
-    let history = whole.unwrap_or_default();
+    let empty = History::default();
+    let history = calls.history().unwrap_or(&empty);
     let files = run_of(input.path);
     let (traces, timeline) =
         (history.brief_traces(&keys), gathered.recording.finish(files.as_ref()));
     run.explanations =
         explain::explain(&run.case(&traces, &gathered.transactions, &timeline, files.as_ref()));
-    crate::diagnosis::counterexamples::aligned::align(run, &history, &traces, options);
+    crate::diagnosis::counterexamples::aligned::align(run, history, &traces, options);
     crate::diagnosis::counterexamples::marks::move_to_wrong_transactions(run);
     crate::diagnosis::counterexamples::further::draw(run);
+    let is_invalid = |key: &&KeyVerdict| key.validity == Validity::Invalid;
+    let lacks_keys = traced_invalid < run.checked.keys.iter().filter(is_invalid).count();
+    if lacks_keys && matches!(calls, Calls::OfInvalidKeys(_)) {
+        *calls = Calls::Forgotten;
+    }
     timeline
 }
 
@@ -323,7 +333,8 @@ mod tests {
         let mut run = crate::check_history(file.path(), judging).expect("well formed");
         let input = Input { path: file.path(), judging };
         let cut = Gathered { is_cut: true, ..Gathered::default() };
-        let timeline = add(&mut run, input, &judging.options, &Header::default(), cut, None);
+        let timeline =
+            add(&mut run, input, &judging.options, &Header::default(), cut, &mut Calls::Forgotten);
         assert_eq!(timeline.operations().len(), 20_000 + stale.len());
         assert_eq!(run.explanations[0].example.len(), stale.len());
     }

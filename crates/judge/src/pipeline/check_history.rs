@@ -14,7 +14,7 @@ use super::{
     measuring::Measuring,
 };
 use crate::{
-    JudgeError, Verdict,
+    Calls, JudgeError, Listener, Verdict,
     checks::{self, Listed, requests},
     coverage::CoverageFinder,
     diagnosis::{
@@ -39,14 +39,14 @@ use std::{collections::BTreeSet, path::Path};
 
 /// Checks the history in a file, on rayon's current pool.
 pub fn check_history(path: &Path, judging: &Judging) -> Result<Verdict, JudgeError> {
-    check_history_with(path, judging, &mut |_, _| {})
+    check_history_with(path, judging, &mut ())
 }
 
-/// Like [`check_history`], and shows each event to a listener once, which saves the caller a reading.
+/// Like [`check_history`], and shows the history to a listener, which saves the caller a reading.
 pub fn check_history_with(
     path: &Path,
     judging: &Judging,
-    listener: &mut (dyn FnMut(EventRef<'_>, &[Attempt]) + Send),
+    listener: &mut dyn Listener,
 ) -> Result<Verdict, JudgeError> {
     let input = Input { path, judging };
     let mut source = input.open()?;
@@ -57,6 +57,7 @@ pub fn check_history_with(
     let lacks_times = source.lacks_times();
 
     // 1. Read.
+    listener.begin(&source);
     let mut collector = consistency::collector(input, &mut source);
     let mut readers = Readers::new(input, &header);
     let visited = source.visit_both(
@@ -69,7 +70,7 @@ pub fn check_history_with(
             Ok(readers.observe(event, attempts)?)
         },
         |event, attempts| {
-            listener(event, attempts);
+            listener.observe(event, attempts);
             collector.observe(event).map_err(Rejection::Event)
         },
     );
@@ -80,11 +81,12 @@ pub fn check_history_with(
     verdict.import.lacks_times = lacks_times;
 
     // 2. Check the operations.
-    let Consistency { checked, history } =
+    let Consistency { checked, mut calls } =
         consistency::check(input, &options, collector, gathered.as_mut())?;
     if assumptions::rests_on_nil(&assumed, &checked)
         && let Some(verdict) = invalid_without_nil_reads(input)?
     {
+        listener.end(Calls::Forgotten);
         return Ok(verdict);
     }
     if let Some(ambiguity) = assumptions::ambiguity(&assumed, &checked) {
@@ -110,7 +112,8 @@ pub fn check_history_with(
     }
     raft_episodes.finish(&mut verdict);
     if let Some(gathered) = gathered {
-        let timeline = explaining::add(&mut verdict, input, &options, &header, gathered, history);
+        let timeline =
+            explaining::add(&mut verdict, input, &options, &header, gathered, &mut calls);
         if judging.detail == Detail::ServerLogs
             && let Some(run) = input.run()
         {
@@ -119,6 +122,7 @@ pub fn check_history_with(
     }
     requests::blame(&mut verdict.requests, &verdict.explanations, &verdict.nemesis, &header);
     verdict.import.places = places_of(&verdict, &positions);
+    listener.end(calls);
     Ok(verdict.concluded())
 }
 

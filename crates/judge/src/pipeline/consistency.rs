@@ -4,19 +4,18 @@
 //! memory. If the checker then needs some of them, they are read again.
 
 use crate::{
-    JudgeError,
+    Calls, JudgeError,
     diagnosis::explaining::Gathered,
     input::{Input, Judging},
 };
-use checker::{Collector, Engine, History, HistoryVerdict, Options, ProofLine, ReadAgain};
+use checker::{Collector, Engine, HistoryVerdict, Options, ProofLine, ReadAgain};
 use histories::Source;
 use std::{collections::BTreeSet, path::Path};
 
 /// The checker's result.
 pub(super) struct Consistency {
     pub checked: HistoryVerdict,
-    /// The calls on the keys to explain, unless they were forgotten.
-    pub history: Option<History>,
+    pub calls: Calls,
 }
 
 /// Returns the proof of each key's result, and of that of the transactions. It reads and checks the
@@ -59,12 +58,14 @@ pub(super) fn check(
     let history = collector.finish();
     let checked = checker::check(&history, options);
     let Some(needed) = history.read_again(&checked, options) else {
-        return Ok(Consistency { checked, history: history.is_whole().then_some(history) });
+        let calls = if history.is_whole() { Calls::of_all_keys(history) } else { Calls::Forgotten };
+        return Ok(Consistency { checked, calls });
     };
     drop(history);
     match needed {
         ReadAgain::Keys(keys) => {
             let keys = BTreeSet::from_iter(keys);
+            let has_all_invalid = gathered.is_some();
             let history = match gathered {
                 Some(gathered) => gathered.read_with(input, &checked, keys.clone())?,
                 None => input.collect(input.open()?, Collector::of_keys(keys.clone()))?,
@@ -74,14 +75,18 @@ pub(super) fn check(
             again.findings.retain(|finding| keys.contains(&finding.key.0));
             Ok(Consistency {
                 checked: checked.with_keys_of(again, options),
-                history: Some(history),
+                calls: if has_all_invalid {
+                    Calls::OfInvalidKeys(history)
+                } else {
+                    Calls::Forgotten
+                },
             })
         }
         ReadAgain::Everything => {
             let collector = Collector::new().of_shard(input.judging.shard);
             let history = input.collect(input.open()?, collector)?;
             let checked = checker::check(&history, options);
-            Ok(Consistency { checked, history: (history.key_count() > 0).then_some(history) })
+            Ok(Consistency { checked, calls: Calls::of_all_keys(history) })
         }
     }
 }

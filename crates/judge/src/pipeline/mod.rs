@@ -13,4 +13,4 @@ pub mod recorded;
 
 pub use check_history::{check_history, check_history_with};
 pub use consistency::prove;
-pub use recorded::check_recorded;
+pub use recorded::{check_recorded, check_recorded_with};

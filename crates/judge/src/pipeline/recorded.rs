@@ -4,9 +4,9 @@
 //! doubled one could make a correct cluster look wrong. The failures that have their whole evidence
 //! in the nemesis's events still stand. A user's file is never read in this way.
 
-use super::{check_history, conclusion::conclude, measuring::Measuring};
+use super::{check_history_with, conclusion::conclude, measuring::Measuring};
 use crate::{
-    Detail, JudgeError, Judging, Verdict,
+    Detail, JudgeError, Judging, Listener, Verdict,
     checks::{
         self,
         end::{self, INTERNAL_ERROR},
@@ -40,11 +40,20 @@ const OF_ALL_EVENTS: [&str; 4] =
 /// malformed, the verdict has an [internal error](Verdict::internal_error), and the failures that
 /// still stand.
 pub fn check_recorded(run: &RunDirectory, judging: &Judging) -> Result<Verdict, JudgeError> {
+    check_recorded_with(run, judging, &mut ())
+}
+
+/// Like [`check_recorded`], and shows the history to a listener.
+pub fn check_recorded_with(
+    run: &RunDirectory,
+    judging: &Judging,
+    listener: &mut dyn Listener,
+) -> Result<Verdict, JudgeError> {
     if !run.history().exists() {
         return Err(JudgeError::HistoryLost(run.history()));
     }
-    match check_history(&run.history(), &Judging { detail: Detail::ServerLogs, ..judging.clone() })
-    {
+    let judging = Judging { detail: Detail::ServerLogs, ..judging.clone() };
+    match check_history_with(&run.history(), &judging, listener) {
         Err(JudgeError::MalformedHistory(why)) => {
             let why = format!("the history is malformed, so no operation was checked: {why}");
             let mut rescued = rescued(&run.history()).unwrap_or_else(|| Verdict::of_nothing(""));

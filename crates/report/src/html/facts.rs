@@ -10,6 +10,7 @@ use histories::{
     Attempt, EventRef, FaultEvent, FaultStep, OutcomeRef, Process, ReadError, Source, WhatRef,
     cluster_sample::ProcessWord, fault::field,
 };
+use rustc_hash::FxBuildHasher;
 use std::collections::HashMap;
 
 /// The outcome of an operation.
@@ -83,24 +84,35 @@ pub struct Facts {
     /// The times at which steps of faults began, by fault and step.
     pub(super) begun: HashMap<(Option<u64>, FaultStep), u64>,
     /// The open operation of each client: its kind, and the time of its invocation.
-    pub(super) open: HashMap<u64, (&'static str, u64)>,
+    pub(super) open: HashMap<u64, (&'static str, u64), FxBuildHasher>,
 }
 
 impl Facts {
     /// Reads a history, and shows every event to a listener.
     pub fn of(source: Source, listener: &mut (dyn FnMut(EventRef<'_>, &[Attempt]) + Send)) -> Self {
-        let mut facts = Self { header: Header::read(&source.header), ..Self::default() };
+        let mut facts = Self::new(&source);
         let visited = source.visit_with_attempts(|event, attempts| {
             facts.observe(event);
             listener(event, attempts);
             Ok::<(), ReadError>(())
         });
         facts.torn = visited.err().map(|error| error.to_string());
-        facts.processes.sort_by_key(|change| change.at_ns);
+        facts.finish();
         facts
     }
 
-    fn observe(&mut self, event: EventRef<'_>) {
+    /// Begins the facts of a history that another reads.
+    pub fn new(source: &Source) -> Self {
+        Self { header: Header::read(&source.header), ..Self::default() }
+    }
+
+    /// Ends the input.
+    pub fn finish(&mut self) {
+        self.processes.sort_by_key(|change| change.at_ns);
+    }
+
+    /// Takes the next event.
+    pub fn observe(&mut self, event: EventRef<'_>) {
         self.end_ns = self.end_ns.max(event.time_ns);
         self.service.observe(event);
         match (event.process, event.what) {

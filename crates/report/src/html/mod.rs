@@ -12,11 +12,14 @@ mod errors;
 mod explorer;
 mod facts;
 mod failures;
+mod gathered;
 pub mod link;
 mod panels;
 mod process_stretches;
 mod progress;
 mod protocol;
+#[cfg(test)]
+mod tests;
 mod thinned;
 mod transactions;
 
@@ -28,8 +31,9 @@ pub use body::without_links_to_files;
 use evidence::records::ending::EndedEarly;
 use explorer::{Excerpt, Explored, Reading};
 use facts::Facts;
+pub use gathered::Gathered;
 use histories::{ReadError, ReadOptions, Source};
-use judge::{JudgeError, Verdict, diagnosis::chances::Chances};
+use judge::{JudgeError, Judging, Listener, Verdict, diagnosis::chances::Chances};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
 use std::path::{Path, PathBuf};
@@ -42,34 +46,40 @@ type Judged<'a> = Result<&'a Verdict, &'a JudgeError>;
 
 /// Writes the page of a run. A refused run gets one too, with all that could be read.
 pub fn write_report(run: &RunDirectory, judged: Judged<'_>) -> Result<PathBuf, ReportError> {
-    write_focused(run, judged, &Focus::default())
+    write_focused(run, judged, &Focus::default(), Gathered::default())
 }
 
-/// Like [`write_report`], with a key and a time that the page must hold.
+/// Like [`write_report`], with a key and a time that the page must hold, and with what the check
+/// has gathered.
 pub fn write_focused(
     run: &RunDirectory,
     judged: Judged<'_>,
     focus: &Focus,
+    gathered: Gathered,
 ) -> Result<PathBuf, ReportError> {
-    OutputKind::Report.write(&run.html(), html(run, judged, focus)?.as_bytes(), &[])?;
+    OutputKind::Report.write(&run.html(), html(run, judged, focus, gathered)?.as_bytes(), &[])?;
     Ok(run.html())
 }
 
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
 pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
-    html(run, assessed(run).as_ref(), &Focus::default())
+    let mut gathered = Gathered::of(&run.history());
+    let judged = assessed_with(run, &mut gathered);
+    html(run, judged.as_ref(), &Focus::default(), gathered)
 }
 
-/// Returns the page of a history that has no run directory.
+/// Checks a history that has no run directory, and returns its page and its verdict.
 pub fn of_history(
     path: &Path,
-    source: Source,
-    judged: &Verdict,
+    judging: &Judging,
     focus: &Focus,
-) -> Result<String, ReportError> {
+) -> Result<(String, Verdict), ReportError> {
+    let mut gathered = Gathered::of(path);
+    let judged = judge::check_history_with(path, judging, &mut gathered)?;
+    let contents = gathered.finish(Excerpt::of(&judged, focus), || judging.open(path));
     // No plan, samples or other files are found below this path.
     let run = RunDirectory::at(path.to_owned());
-    page(&run, (path, Ok(source)), judged, None, focus)
+    Ok((page(&run, path, contents, &judged, None)?, judged))
 }
 
 pub(crate) fn open(run: &RunDirectory) -> Result<Source, ReadError> {
@@ -94,7 +104,15 @@ pub fn panels_of(run: &RunDirectory) -> Result<serde_json::Value, ReportError> {
 
 /// Returns the run's verdict, or checks the history if there is none that can be read.
 pub fn assessed(run: &RunDirectory) -> Result<Verdict, JudgeError> {
-    let assess = || judge::check_history(&run.history(), &judge::Judging::default());
+    assessed_with(run, &mut ())
+}
+
+/// Like [`assessed`], and shows the history to a listener if it has to be checked.
+pub fn assessed_with(
+    run: &RunDirectory,
+    listener: &mut dyn Listener,
+) -> Result<Verdict, JudgeError> {
+    let mut assess = || judge::check_history_with(&run.history(), &Judging::default(), listener);
     let stored = match Verdict::read(run) {
         Err(later @ JudgeError::LaterVerdict { .. }) => return Err(later),
         read => text::complain(read).flatten(),
@@ -116,25 +134,31 @@ pub fn assessed(run: &RunDirectory) -> Result<Verdict, JudgeError> {
     Ok(stored)
 }
 
-fn html(run: &RunDirectory, judged: Judged<'_>, focus: &Focus) -> Result<String, ReportError> {
+fn html(
+    run: &RunDirectory,
+    judged: Judged<'_>,
+    focus: &Focus,
+    gathered: Gathered,
+) -> Result<String, ReportError> {
     let refused = judged.err().map(ToString::to_string);
     let nothing = Verdict::of_nothing(refused.as_deref().unwrap_or_default());
-    page(run, (&run.history(), open(run)), judged.unwrap_or(&nothing), refused.as_deref(), focus)
+    let judged = judged.unwrap_or(&nothing);
+    let history = run.history();
+    let open = || open(run).map_err(|error| judge::unreadable(&history, &error));
+    let contents = gathered.finish(Excerpt::of(judged, focus), open);
+    page(run, &history, contents, judged, refused.as_deref())
 }
 
 fn page(
     run: &RunDirectory,
-    (history, source): (&Path, Result<Source, ReadError>),
+    history: &Path,
+    (facts, reading): (Result<Facts, JudgeError>, Reading),
     judged: &Verdict,
     refused: Option<&str>,
-    focus: &Focus,
 ) -> Result<String, ReportError> {
-    let mut reading = Reading::of(Excerpt::of(judged, focus));
-    let facts = match source
-        .map(|it| Facts::of(it, &mut |event, tried| reading.observe(event, tried)))
-    {
+    let facts = match facts {
         Err(error) if refused.or(judged.internal_error()).is_none() && judged.parts.is_none() => {
-            return Err(judge::unreadable(history, &error).into());
+            return Err(error.into());
         }
         // Here the run was refused, and the page says why, or its parts had histories of their own.
         facts => facts.unwrap_or_default(),
@@ -161,6 +185,7 @@ fn page(
     });
     let mut data = visible_data(data);
     data["packs"] = explored.packs.into();
+    data["bugs"] = visible_data(link::bugs(judged).into());
     data["firstPack"] = u8::from(link::has_episodes(judged)).into();
     let (data, script) = (data.to_string(), &explorer::script());
     Ok(Page { title: &title, body: &body, draws: true, script, data: Some(&data) }.html())
@@ -196,13 +221,18 @@ impl Shown {
     }
 }
 
-/// Returns the test's name and the time of the run, from the directory's own names.
+/// Returns the test's name and the time of the run, from the directory's own names. A nightly run
+/// keeps a test in `runs/LABEL/NAME/TIME`, and there the label says more than the name.
 fn title(run: &RunDirectory) -> String {
     let path = run.path().canonicalize().unwrap_or_else(|_| run.path().to_owned());
     let name = |path: Option<&Path>| {
         path.and_then(Path::file_name).map_or_default(|name| name.to_string_lossy().into_owned())
     };
-    format!("{} {}", name(path.parent()), name(Some(&path)))
+    let is_in_night = path.ancestors().nth(3).is_some_and(|runs| {
+        runs.ends_with("runs") && runs.with_file_name("journal.jsonl").is_file()
+    });
+    let test = path.ancestors().nth(if is_in_night { 2 } else { 1 });
+    format!("{} {}", name(test), name(Some(&path)))
 }
 
 /// Returns the names of the plain files beside the page, and of the logs.

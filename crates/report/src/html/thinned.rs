@@ -92,9 +92,12 @@ impl Thinned {
                 let which = usize::from(!done.is_read());
                 at(&mut self.latencies[which], bucket).push(done.took_ns());
                 let slowest = &mut self.slowest[which];
-                slowest.push(Reverse(Slow(done)));
-                if slowest.len() > NOTABLE_MAX {
-                    slowest.pop();
+                if slowest.len() < NOTABLE_MAX {
+                    slowest.push(Reverse(Slow(done)));
+                } else if let Some(mut fastest) = slowest.peek_mut()
+                    && Slow(done) > fastest.0
+                {
+                    fastest.0 = Slow(done);
                 }
             }
             OperationEnd::Fail => self.failed.push(done),

@@ -2,26 +2,29 @@
 
 use super::{
     packing::Dictionary,
+    places::Places,
     reading::Read,
     tables::{self, ABSENT, AccessRow, FIRST_VALUE, OperationRow, PRESENT, Tables},
-    words::{self, Content, Touch},
+    words::{self, Content, Texts, Touch},
 };
 use checker::{
     CallKind,
     trace::{Access, Blame, KeyTrace, State, Transition},
 };
-use explain::timeline::{Operation, Outcome, Timeline};
+use explain::timeline::{Outcome, Timeline};
 use histories::{Key, import::INITIAL_CLIENT};
 use judge::Verdict;
-use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use rustc_hash::FxBuildHasher;
+use serde::Serialize;
+use std::collections::{BTreeMap, HashMap};
 
 /// Beyond this number of accesses, valid keys are left out.
 const ACCESSES_MAX: usize = 8_000_000;
 
 pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
-    let mut filling = Filling::of(&read.timeline, judged);
-    for (place, request, response) in read.notes.drain(..) {
+    let mut filling = Filling::of(&read.timeline, &read.texts, judged);
+    for (place, note) in std::mem::take(&mut read.notes) {
+        let (request, response) = (&read.texts[note.request], &read.texts[note.response]);
         filling.tables.notes.push(&(filling.ranks[place], request, response));
     }
     filling.add_missed_by_transactions(&mut read.touches);
@@ -35,17 +38,17 @@ pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
         filling.add_trace(&trace, &order.unwrap_or_default());
         filling.add_misses(trace.key, &misses.remove(trace.key).unwrap_or_default());
         let touches = read.touches.remove(trace.key).unwrap_or_default();
-        filling.end_key(trace.key, status, trace.names(), touches);
+        filling.end_key(trace.key, status, &trace.names(), touches);
     }
     for (key, touches) in std::mem::take(&mut read.touches) {
-        filling.end_key(&key, "untraced", Vec::new(), touches);
+        filling.end_key(&key, "untraced", &[], touches);
     }
     for place in 0..filling.ranks.len() {
         if filling.last_keys[place] == 0 {
             filling.add(None, place, AccessRow::default());
         }
     }
-    filling.tables.end_key(None, "untraced", Vec::new());
+    filling.tables.end_key(None, "untraced", &[]);
     filling.tables
 }
 
@@ -53,24 +56,26 @@ pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
 struct Filling<'a> {
     tables: Tables,
     timeline: &'a Timeline,
-    ranks: Vec<usize>,
-    /// The event of each place. Searching these touches far less memory than the operations do.
-    events: Vec<u64>,
+    texts: &'a Texts,
+    ranks: Vec<u32>,
+    places: Places,
     /// The number of the current key, from 1, and for each place that of its latest access.
-    key: usize,
-    last_keys: Vec<usize>,
-    /// The operations that the verdict calls wrong, each with its key if it names one.
-    blamed: BTreeMap<u64, Option<Vec<u8>>>,
+    key: u32,
+    last_keys: Vec<u32>,
+    /// The places that the verdict calls wrong, each with its key if it names one.
+    blamed: BTreeMap<usize, Option<Vec<u8>>>,
 }
 
 impl<'a> Filling<'a> {
-    fn of(timeline: &'a Timeline, judged: &Verdict) -> Self {
+    fn of(timeline: &'a Timeline, texts: &'a Texts, judged: &Verdict) -> Self {
         let operations = timeline.operations();
-        let mut sorted: Vec<(usize, &Operation)> = operations.iter().enumerate().collect();
-        sorted.sort_by_key(|it| it.1.invoke_ns);
+        let mut sorted: Vec<(u64, usize)> =
+            operations.iter().map(|it| it.invoke_ns).zip(0..).collect();
+        sorted.sort_by_key(|(invoke_ns, _)| *invoke_ns);
         let (mut tables, mut clients) = (Tables::default(), Dictionary::default());
         let mut ranks = vec![0; sorted.len()];
-        for (rank, (place, it)) in sorted.into_iter().enumerate() {
+        for (rank, (_, place)) in (0..).zip(sorted) {
+            let it = &operations[place];
             ranks[place] = rank;
             tables.add_operation(OperationRow {
                 event: it.event,
@@ -84,13 +89,15 @@ impl<'a> Filling<'a> {
             |it: i64| if it as u64 == INITIAL_CLIENT { "initial".into() } else { it.to_string() };
         tables.clients = clients.items().into_iter().map(name).collect();
         let last_keys = vec![0; ranks.len()];
-        let events = operations.iter().map(|operation| operation.event).collect();
-        Self { tables, timeline, ranks, events, key: 1, last_keys, blamed: blamed(judged) }
+        let places = Places::of(operations);
+        let blamed = blamed(judged).into_iter();
+        let blamed = blamed.filter_map(|(event, key)| Some((places.find(event)?, key))).collect();
+        Self { tables, timeline, texts, ranks, places, key: 1, last_keys, blamed }
     }
 
     fn add_trace(&mut self, trace: &KeyTrace<'_>, order: &[Transition]) {
         let operations = self.timeline.operations();
-        let place = |access: &Access| self.events.binary_search(&access.operation).ok();
+        let place = |access: &Access| self.places.find(access.operation);
         let places: Vec<Option<usize>> = trace.accesses.iter().map(place).collect();
         let mut is_added = vec![false; places.len()];
         let sources = sources(trace, order);
@@ -104,10 +111,9 @@ impl<'a> Filling<'a> {
             {
                 continue;
             }
-            let rank = |at: Option<usize>| Some(self.ranks[places[at?]?]);
-            if let Some(mut it) = objection(access, &rank) {
-                it["access"] = self.tables.accesses.into();
-                self.tables.wrongs.push(&it);
+            let rank = |at: Option<usize>| Some(self.ranks[places[at?]?] as usize);
+            if let Some(objection) = Objection::of(access, self.tables.accesses, &rank) {
+                self.tables.wrongs.push(&objection);
             }
             let flags = tables::TRACED
                 + i64::from(access.wrong.is_some()) * tables::WRONG
@@ -124,7 +130,7 @@ impl<'a> Filling<'a> {
     /// Adds the scans that missed a key, and that its trace did not have.
     fn add_misses(&mut self, key: &[u8], scans: &[u64]) {
         for event in scans {
-            if let Ok(place) = self.events.binary_search(event)
+            if let Some(place) = self.places.find(*event)
                 && self.last_keys[place] != self.key
             {
                 let row = AccessRow { flags: tables::WRONG, found: ABSENT, ..AccessRow::default() };
@@ -135,11 +141,10 @@ impl<'a> Filling<'a> {
 
     /// Gives a transaction a read of its wrong key if its scan missed that key, and so has none.
     fn add_missed_by_transactions(&self, touches: &mut BTreeMap<Key, Vec<(usize, Touch)>>) {
-        let mut missed: BTreeMap<usize, &Key> = BTreeMap::new();
-        for (event, key) in &self.blamed {
-            if let (Ok(place), Some(key)) = (self.events.binary_search(event), key) {
-                missed.insert(place, key);
-            }
+        let on_keys = self.blamed.iter().filter_map(|(place, key)| Some((*place, key.as_ref()?)));
+        let mut missed: BTreeMap<usize, &Key> = on_keys.collect();
+        if missed.is_empty() {
+            return;
         }
         let mut scans = BTreeMap::new();
         for (key, of_key) in &*touches {
@@ -164,70 +169,108 @@ impl<'a> Filling<'a> {
         &mut self,
         key: &[u8],
         status: &str,
-        mut values: Vec<String>,
+        values: &[String],
         mut touches: Vec<(usize, Touch)>,
     ) {
         touches.retain(|it| self.last_keys[it.0] != self.key);
-        let mut writers: BTreeMap<&str, Option<usize>> = BTreeMap::new();
+        let texts = self.texts;
+        let mut writers: HashMap<&str, Option<usize>, FxBuildHasher> = HashMap::default();
         for (place, touch) in &touches {
-            if let Some(Content::Value(text)) = &touch.wrote {
-                writers.entry(text).and_modify(|it| *it = None).or_insert(Some(self.ranks[*place]));
+            if let Some(Content::Value(text)) = touch.wrote {
+                let rank = self.ranks[*place] as usize;
+                writers.entry(&texts[text]).and_modify(|it| *it = None).or_insert(Some(rank));
             }
         }
         let (mut more, first) = (Dictionary::<&str>::default(), FIRST_VALUE + values.len() as i64);
         for (place, touch) in &touches {
-            let [found, wrote] = [&touch.found, &touch.wrote].map(|it| match it {
+            let [found, wrote] = [touch.found, touch.wrote].map(|it| match it {
                 None => 0,
                 Some(Content::Absent) => ABSENT,
                 Some(Content::Present) => PRESENT,
-                Some(Content::Value(text)) => first + more.number(text),
+                Some(Content::Value(text)) => first + more.number(&texts[text]),
             });
-            let seen = if let Some(Content::Value(it)) = &touch.found { Some(&**it) } else { None };
-            let source = touch.last.as_deref().or(seen).and_then(|it| *writers.get(it)?);
+            let seen = if let Some(Content::Value(it)) = touch.found { Some(it) } else { None };
+            let source = touch.last.or(seen).and_then(|it| *writers.get(&texts[it])?);
             let row = AccessRow { step: touch.step, found, wrote, source, ..AccessRow::default() };
             self.add(Some(key), *place, row);
         }
-        values.extend(more.items().into_iter().map(str::to_owned));
-        self.tables.end_key(Some(words::key(key)), status, values);
+        let values: Vec<&str> = values.iter().map(String::as_str).chain(more.items()).collect();
+        self.tables.end_key(Some(words::key(key)), status, &values);
         self.key += 1;
     }
 
     fn add(&mut self, key: Option<&[u8]>, place: usize, mut row: AccessRow) {
-        let operation = &self.timeline.operations()[place];
-        if let Some(key) = key {
+        if let Some(key) = key
+            && self.timeline.locates_operations()
+        {
+            let operation = &self.timeline.operations()[place];
             row.responder = self.timeline.responder(operation, key);
             let served = row.responder.and_then(|it| it.region);
             row.region = served.or_else(|| self.timeline.region_of(key, operation.invoke_ns));
         }
-        if self.blamed.get(&operation.event).is_some_and(|it| it.is_none() || it.as_deref() == key)
-        {
+        if self.blamed.get(&place).is_some_and(|it| it.is_none() || it.as_deref() == key) {
             row.flags |= tables::WRONG;
         }
-        (row.operation, self.last_keys[place]) = (self.ranks[place], self.key);
+        (row.operation, self.last_keys[place]) = (self.ranks[place] as usize, self.key);
         self.tables.add_access(&row);
     }
 }
 
-/// What contradicts a response. `rank` finds the operation of another access.
-fn objection(access: &Access, rank: &dyn Fn(Option<usize>) -> Option<usize>) -> Option<Value> {
-    let Some(it) = &access.wrong else {
-        return Some(json!({ "allowed": [], "otherSide": [rank(access.contested_by)?] }));
-    };
-    let (reads, assumed) = match &it.blame {
-        Blame::Either { reads, assumed } => (&reads[..], *assumed),
-        Blame::Certain | Blame::Undecided => (&[][..], None),
-    };
-    Some(json!({
-        "allowed": it.allowed.iter().copied().map(code).collect::<Vec<_>>(),
-        "mayAllowMore": !it.is_allowed_exact,
-        "lastWrite": rank(it.last_write),
-        "isLastWriteCertain": it.is_last_write_certain,
-        "lastCorrect": rank(it.last_correct),
-        "rival": rank(it.rival),
-        "otherSide": reads.iter().filter_map(|at| rank(Some(*at))).collect::<Vec<_>>(),
-        "assumed": rank(assumed),
-        "isUndecided": it.blame == Blame::Undecided,
-    }))
+/// What contradicts a response. Operations are named by their ranks.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Objection {
+    allowed: Vec<i64>,
+    #[serde(flatten)]
+    of_wrong: Option<OfWrong>,
+    other_side: Vec<usize>,
+    access: usize,
+}
+
+/// What is known only of a wrong response, and not of one that a later response contests.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct OfWrong {
+    may_allow_more: bool,
+    last_write: Option<usize>,
+    is_last_write_certain: bool,
+    last_correct: Option<usize>,
+    rival: Option<usize>,
+    assumed: Option<usize>,
+    is_undecided: bool,
+}
+
+impl Objection {
+    /// `row` is the access's own in the tables, and `rank` finds the operation of another access.
+    fn of(
+        access: &Access,
+        row: usize,
+        rank: &dyn Fn(Option<usize>) -> Option<usize>,
+    ) -> Option<Self> {
+        let Some(it) = &access.wrong else {
+            let other_side = vec![rank(Some(access.contested_by?))?];
+            return Some(Self { allowed: Vec::new(), of_wrong: None, other_side, access: row });
+        };
+        let (reads, assumed) = match &it.blame {
+            Blame::Either { reads, assumed } => (&reads[..], *assumed),
+            Blame::Certain | Blame::Undecided => (&[][..], None),
+        };
+        let of_wrong = OfWrong {
+            may_allow_more: !it.is_allowed_exact,
+            last_write: rank(it.last_write),
+            is_last_write_certain: it.is_last_write_certain,
+            last_correct: rank(it.last_correct),
+            rival: rank(it.rival),
+            assumed: rank(assumed),
+            is_undecided: it.blame == Blame::Undecided,
+        };
+        Some(Self {
+            allowed: it.allowed.iter().copied().map(code).collect(),
+            of_wrong: Some(of_wrong),
+            other_side: reads.iter().filter_map(|at| rank(Some(*at))).collect(),
+            access: row,
+        })
+    }
 }
 
 /// The write that each access saw. Where values repeat, the order decides.

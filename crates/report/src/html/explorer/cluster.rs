@@ -36,7 +36,8 @@ pub fn describe(
         let mut steps = it.steps.iter().filter(|it| it.f.kind() == StepKind::Hurts);
         let most =
             if steps.all(|step| step.stores.len() >= it.stores.len()) { STORES_MAX } else { 0 };
-        let stores: Vec<_> = it.store_names().into_iter().take(most).collect();
+        let stores: Vec<_> =
+            crate::html::panels::stores_beyond_name(it).into_iter().take(most).collect();
         json!({ "from": it.begin_ns, "to": it.end_ns, "name": it.shown_name(), "stores": stores })
     });
     let events = limits.nearest("events", timeline.events().iter(), |it| it.at_ns);

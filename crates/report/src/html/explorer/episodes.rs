@@ -29,7 +29,7 @@ pub fn pack(finding: &FindingReport) -> String {
         let flags = i64::from(row.is_marked) * WRONG;
         tables.add_access(&AccessRow { operation, flags, ..AccessRow::default() });
     }
-    tables.end_key(None, "untraced", Vec::new());
+    tables.end_key(None, "untraced", &[]);
     tables.clients = clients.items().into_iter().map(str::to_owned).collect();
     let marked = (1..).zip(&finding.sequence).filter(|it| it.1.is_marked).map(|it| it.0);
     let anomaly = json!({ "title": finding.symptom, "sentence": finding.sentence, "edges": [],

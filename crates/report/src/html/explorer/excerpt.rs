@@ -40,6 +40,17 @@ impl Excerpt {
         Self::within(OPERATIONS_MAX, judged, focus)
     }
 
+    /// Everything that fits, for a history that has no verdict yet.
+    pub fn whole() -> Self {
+        let (windows, cited) = (Vec::new(), BTreeSet::new());
+        Self { limit: OPERATIONS_MAX, keys: None, windows, cited, centre_ns: 0 }
+    }
+
+    /// Returns true if it has all keys.
+    pub fn is_whole(&self) -> bool {
+        self.keys.is_none()
+    }
+
     pub(super) fn within(limit: u64, judged: &Verdict, focus: &Focus) -> Self {
         let (failures, operations) = (judged.explained(), judged.operation_count());
         let times: Vec<u64> = failures

@@ -63,6 +63,7 @@ pub fn html(judged: &Verdict) -> Html {
         } }
         p id="notice" .banner role="status" {}
         div id="explorer" hidden {
+            p id="linked-bug" .banner {}
             (filters(judged))
             canvas id="overview" role="img" aria-label="The whole run: faults, leaders and violations" {}
             (buttons())

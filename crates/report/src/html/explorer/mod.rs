@@ -9,6 +9,7 @@ mod episodes;
 mod excerpt;
 mod frame;
 mod packing;
+mod places;
 mod reading;
 mod tables;
 #[cfg(test)]
@@ -70,7 +71,7 @@ fn failures(judged: &Verdict) -> Vec<Value> {
         let timestamps = it.protocol.timestamps.named().map(|it| json!([it.value, it.name]));
         json!({ "headline": it.headline, "at": it.at_ns, "example": example,
             "since": it.since_ns.filter(|_| !it.is_of_responses()), "until": it.until_ns.or(it.at_ns),
-            "region": it.region, "note": it.details.first().map(|it| &it.text),
+            "region": it.region, "note": note(it),
             "feed": it.protocol.feed, "rules": rules.collect::<Vec<_>>(),
             "timestamps": timestamps.collect::<Vec<_>>(),
             "events": events.collect::<Vec<_>>(),
@@ -78,6 +79,15 @@ fn failures(judged: &Verdict) -> Vec<Value> {
             "wrong": it.wrong().map(|step| step.operation) })
     };
     judged.explained().iter().map(failure).collect()
+}
+
+/// What the step's pane adds to a failure's headline. The crash that reveals diverged replicas may
+/// be that of a correct store, about another region.
+fn note(failure: &explain::Explanation) -> Option<&str> {
+    let detail = failure.details.first()?;
+    let is_of_other =
+        detail.kind == explain::DetailKind::Crash && failure.name != findings::Kind::Crash.id();
+    Some(if is_of_other { failure.standalone() } else { &detail.text })
 }
 
 /// The anomalies of transactions, and the responses that contradict their own requests.

@@ -6,7 +6,8 @@
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use flate2::{Compression, write::ZlibEncoder};
-use std::{collections::BTreeMap, io::Write};
+use rustc_hash::FxBuildHasher;
+use std::{collections::HashMap, hash::Hash, io::Write};
 
 /// Numbers that are encoded as they arrive.
 #[derive(Debug, Default)]
@@ -50,15 +51,15 @@ impl JsonList {
 
 /// Numbers the distinct items of a column.
 #[derive(Debug)]
-pub struct Dictionary<T>(BTreeMap<T, i64>);
+pub struct Dictionary<T>(HashMap<T, i64, FxBuildHasher>);
 
 impl<T> Default for Dictionary<T> {
     fn default() -> Self {
-        Self(BTreeMap::new())
+        Self(HashMap::default())
     }
 }
 
-impl<T: Ord> Dictionary<T> {
+impl<T: Eq + Hash> Dictionary<T> {
     pub fn number(&mut self, item: T) -> i64 {
         let next = self.0.len() as i64;
         *self.0.entry(item).or_insert(next)

@@ -2,16 +2,17 @@
 
 use super::{
     Excerpt,
-    words::{self, Touch},
+    words::{self, Note, Texts, Touch},
 };
 use checker::{Collector, History};
 use explain::timeline::{Recording, Timeline};
 use histories::{
-    Answer, AnswerRef, Attempt, EventRef, FaultStep, Key, Operation, OperationRef, OutcomeRef,
-    Process, WhatRef,
+    AnswerRef, Attempt, EventRef, FaultStep, Key, OpenOperation, Operation, OperationRef,
+    OutcomeRef, Process, WhatRef, jsonl::Position,
 };
 use run_directory::RunDirectory;
-use std::{borrow::Cow, collections::BTreeMap};
+use rustc_hash::FxBuildHasher;
+use std::collections::{BTreeMap, HashMap};
 
 /// The memory that an operation may take on average, and what each of its keys takes at least.
 const BYTES_PER_OPERATION: u64 = 512;
@@ -20,11 +21,21 @@ const BYTES_PER_ACCESS: u64 = 128;
 /// A history that is being read.
 pub struct Reading {
     read: Read,
-    collector: Collector,
+    calls: Calls,
     recording: Recording,
-    /// The kept operations without a response: their places and requests.
-    open: BTreeMap<Process, (usize, Operation)>,
+    /// The last kept request of each client, with its place until it has a response.
+    open: HashMap<Process, (Option<usize>, OpenOperation), FxBuildHasher>,
+    touches: HashMap<Key, Vec<(usize, Touch)>, FxBuildHasher>,
     bytes: u64,
+}
+
+/// Where the calls for the traces come from.
+enum Calls {
+    Collected(Box<Collector>),
+    /// The check of the history collects the same ones.
+    Awaited,
+    /// They are in [`Read::history`].
+    Taken,
 }
 
 /// What was kept of a history. Operations are named by their places in the timeline.
@@ -35,7 +46,9 @@ pub(super) struct Read {
     /// The accesses that a trace may lack, such as failed reads and the steps of transactions.
     pub touches: BTreeMap<Key, Vec<(usize, Touch)>>,
     /// The requests and responses that their accesses do not describe.
-    pub notes: Vec<(usize, String, String)>,
+    pub notes: Vec<(usize, Note)>,
+    /// The words of the touches and notes.
+    pub texts: Texts,
     /// The number of operations, kept or not.
     pub operations: u64,
     pub end_ns: u64,
@@ -55,12 +68,48 @@ impl Reading {
             timeline: Timeline::default(),
             touches: BTreeMap::new(),
             notes: Vec::new(),
+            texts: Texts::default(),
             operations: 0,
             end_ns: 0,
             loaded_ns: None,
             is_cut: false,
         };
-        Self { read, collector, recording: Recording::default(), open: BTreeMap::new(), bytes: 0 }
+        Self {
+            read,
+            calls: Calls::Collected(Box::new(collector)),
+            recording: Recording::default(),
+            open: HashMap::default(),
+            touches: HashMap::default(),
+            bytes: 0,
+        }
+    }
+
+    /// Collects no calls, and so depends on [`Self::take_calls`].
+    pub fn without_calls(self) -> Self {
+        Self { calls: Calls::Awaited, ..self }
+    }
+
+    /// Takes all calls of the history from its check.
+    pub fn take_calls(&mut self, history: History) {
+        self.calls = Calls::Taken;
+        self.read.history = history;
+    }
+
+    /// Returns false while it waits for the calls.
+    pub fn has_calls(&self) -> bool {
+        !matches!(self.calls, Calls::Awaited)
+    }
+
+    /// Returns true if the page is full after an event, or will be long before the history ends.
+    pub fn overflows(&self, event: EventRef<'_>, position: &Position) -> bool {
+        self.read.is_cut
+            || crate::projection::exceeds(self.used(), self.read.excerpt.limit, event, position)
+    }
+
+    /// Replaces the excerpt of a history that was kept whole, by one that knows its failures.
+    pub fn with_excerpt(mut self, excerpt: Excerpt) -> Self {
+        self.read.excerpt = excerpt;
+        self
     }
 
     /// Takes the next event.
@@ -72,15 +121,17 @@ impl Reading {
                 if !self.admits(event, request) {
                     return;
                 }
-                let place = self.recording.operation_count();
-                self.open.insert(event.process, (place, request.to_operation()));
+                let (place, open) = self.open.entry(event.process).or_default();
+                *place = Some(self.recording.operation_count());
+                open.set(request);
                 self.check(event, request);
             }
             WhatRef::Complete(request, outcome) => {
-                let Some((place, owned)) = self.open.remove(&event.process) else { return };
+                let open = self.open.get_mut(&event.process);
+                let Some(place) = open.and_then(|(place, _)| place.take()) else { return };
                 let answer = if let OutcomeRef::Ok(it) = outcome { Some(it) } else { None };
                 let is_checked = self.check(event, request);
-                self.describe(place, &owned, answer, is_checked && answer.is_some());
+                self.describe(place, request, answer, is_checked && answer.is_some());
             }
             WhatRef::FaultInvoke(it) if it.step == FaultStep::ClientsWork => {
                 self.read.loaded_ns.get_or_insert(event.time_ns);
@@ -91,15 +142,25 @@ impl Reading {
     }
 
     pub(super) fn finish(mut self, run: Option<&RunDirectory>) -> Read {
-        for (place, request) in std::mem::take(&mut self.open).into_values() {
-            self.describe(place, &request, None, false);
+        let open = BTreeMap::from_iter(self.open.drain().filter(|(_, open)| open.0.is_some()));
+        for (place, request) in open.values().filter_map(|(place, open)| place.zip(open.get())) {
+            self.describe(place, request, None, false);
         }
-        Read { history: self.collector.finish(), timeline: self.recording.finish(run), ..self.read }
+        if let Calls::Collected(collector) = self.calls {
+            self.read.history = collector.finish();
+        }
+        let touches = self.touches.into_iter().collect();
+        Read { touches, timeline: self.recording.finish(run), ..self.read }
+    }
+
+    /// The number of kept operations, in which a large one counts for several.
+    fn used(&self) -> u64 {
+        (self.recording.operation_count() as u64).max(self.bytes / BYTES_PER_OPERATION)
     }
 
     fn admits(&mut self, event: EventRef<'_>, request: OperationRef<'_>) -> bool {
+        let used = self.used();
         let Read { excerpt, is_cut, .. } = &mut self.read;
-        let used = (self.recording.operation_count() as u64).max(self.bytes / BYTES_PER_OPERATION);
         *is_cut |= used >= excerpt.limit;
         !*is_cut && excerpt.keys.as_ref().is_none_or(|keys| words::concerns(request, keys))
             || used < 2 * excerpt.limit && excerpt.has_time(event.time_ns)
@@ -109,28 +170,32 @@ impl Reading {
     /// Returns true if the checker took the event. Transactions have no traces.
     fn check(&mut self, event: EventRef<'_>, request: OperationRef<'_>) -> bool {
         let is_transaction = matches!(request, OperationRef::Other(Operation::Transaction(_)));
-        !self.read.is_cut && !is_transaction && self.collector.observe(event).is_ok()
+        match &mut self.calls {
+            _ if self.read.is_cut || is_transaction => false,
+            Calls::Collected(collector) => collector.observe(event).is_ok(),
+            Calls::Awaited | Calls::Taken => true,
+        }
     }
 
     fn describe(
         &mut self,
         place: usize,
-        request: &Operation,
+        request: OperationRef<'_>,
         answer: Option<AnswerRef<'_>>,
         is_traced: bool,
     ) {
-        let Read { excerpt, touches, notes, .. } = &mut self.read;
-        let answer: Option<Cow<'_, Answer>> = answer.map(|answer| match answer {
-            AnswerRef::Other(whole) => Cow::Borrowed(whole),
-            _ => Cow::Owned(answer.to_answer()),
-        });
-        notes.extend(words::note(request, answer.as_deref()).map(|it| (place, it.0, it.1)));
-        words::visit_parts(request, answer.as_deref(), &mut |part| {
+        let Read { excerpt, notes, texts, .. } = &mut self.read;
+        if let Some(note) = words::note(request, answer, texts) {
+            notes.push((place, note));
+        }
+        words::visit_parts(request, answer, &mut |part| {
             self.bytes += BYTES_PER_ACCESS;
             if is_traced && excerpt.has_key(part.key) {
                 self.bytes += part.written_bytes();
+            } else if let Some(touches) = self.touches.get_mut(part.key) {
+                touches.push((place, part.touch(texts)));
             } else {
-                touches.entry(part.key.to_vec()).or_default().push((place, part.touch()));
+                self.touches.insert(part.key.to_vec(), vec![(place, part.touch(texts))]);
             }
         });
     }

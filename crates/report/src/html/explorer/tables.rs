@@ -96,7 +96,7 @@ impl Tables {
     }
 
     /// Gives a key to the accesses since the last key.
-    pub fn end_key(&mut self, name: Option<String>, status: &str, values: Vec<String>) {
+    pub fn end_key(&mut self, name: Option<String>, status: &str, values: &[&str]) {
         let count = self.accesses - std::mem::replace(&mut self.accesses_with_key, self.accesses);
         if count > 0 {
             self.keys.push(&(name, status, count, values));

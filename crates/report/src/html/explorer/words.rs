@@ -1,9 +1,12 @@
 //! Splits an operation by key as its client saw it, and puts requests and responses into words.
 
-use histories::{Answer, Key, Operation, OperationRef, Seen, Step, jsonl::Text};
+use histories::{Answer, AnswerRef, Key, Operation, OperationRef, Seen, Step, jsonl::Text};
 use std::{
+    borrow::Cow,
     collections::BTreeSet,
+    fmt::Write,
     hash::{DefaultHasher, Hash, Hasher},
+    ops::Index,
 };
 use text::words::counted;
 
@@ -13,7 +16,7 @@ const VALUE_CHARS_MAX: usize = 40;
 const ELEMENTS_MAX: usize = 6;
 
 /// What was read or written.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Content<T> {
     Absent,
     Present,
@@ -35,10 +38,47 @@ pub struct Part<'a> {
 #[derive(Debug)]
 pub struct Touch {
     pub step: (usize, &'static str),
-    pub found: Option<Content<Box<str>>>,
-    pub wrote: Option<Content<Box<str>>>,
+    pub found: Option<Content<Span>>,
+    pub wrote: Option<Content<Span>>,
     /// The last element, if it found a list.
-    pub last: Option<Box<str>>,
+    pub last: Option<Span>,
+}
+
+/// An operation in words.
+pub struct Note {
+    pub request: Span,
+    pub response: Span,
+}
+
+/// Millions of short texts in one allocation.
+#[derive(Default)]
+pub struct Texts(String);
+
+/// One of the [`Texts`].
+#[derive(Debug, Clone, Copy)]
+pub struct Span {
+    start: usize,
+    end: usize,
+}
+
+impl Texts {
+    fn add(&mut self, write: impl FnOnce(&mut String)) -> Span {
+        let start = self.0.len();
+        write(&mut self.0);
+        Span { start, end: self.0.len() }
+    }
+
+    fn add_value(&mut self, bytes: &[u8]) -> Span {
+        self.add(|text| text.push_str(&value(bytes)))
+    }
+}
+
+impl Index<Span> for Texts {
+    type Output = str;
+
+    fn index(&self, span: Span) -> &str {
+        &self.0[span.start..span.end]
+    }
 }
 
 impl Part<'_> {
@@ -46,65 +86,90 @@ impl Part<'_> {
         if let Some(Content::Value(bytes)) = self.wrote { bytes.len() as u64 } else { 0 }
     }
 
-    pub fn touch(self) -> Touch {
-        let named = |it| match it {
-            Content::Absent => Content::Absent,
-            Content::Present => Content::Present,
-            Content::Value(bytes) => Content::Value(value(bytes).into()),
-        };
-        let list = self.list.map(|all| {
-            let skipped = all.len().saturating_sub(ELEMENTS_MAX);
-            let shown: Vec<String> = all[skipped..].iter().map(|it| value(it)).collect();
-            let more = if skipped > 0 { format!("{skipped} more, ") } else { String::new() };
-            Content::Value(format!("[{more}{}]", shown.join(" ")).into())
+    pub fn touch(self, texts: &mut Texts) -> Touch {
+        let [found, wrote] = [self.found, self.wrote].map(|content| {
+            Some(match content? {
+                Content::Absent => Content::Absent,
+                Content::Present => Content::Present,
+                Content::Value(bytes) => Content::Value(texts.add_value(bytes)),
+            })
         });
-        Touch {
-            step: self.step,
-            found: list.or(self.found.map(named)),
-            wrote: self.wrote.map(named),
-            last: self.list.and_then(<[_]>::last).map(|it| value(it).into()),
-        }
+        let elements = self.list.map(|all| Content::Value(texts.add(|text| write_list(text, all))));
+        let last = self.list.and_then(<[_]>::last).map(|last| texts.add_value(last));
+        Touch { step: self.step, found: elements.or(found), wrote, last }
     }
 }
 
-fn content(value: Option<&Vec<u8>>) -> Content<&[u8]> {
-    value.map_or(Content::Absent, |it| Content::Value(it))
+fn write_list(text: &mut String, all: &[Vec<u8>]) {
+    let skipped = all.len().saturating_sub(ELEMENTS_MAX);
+    text.push('[');
+    if skipped > 0 {
+        _ = write!(text, "{skipped} more, ");
+    }
+    for (number, element) in all[skipped..].iter().enumerate() {
+        if number > 0 {
+            text.push(' ');
+        }
+        text.push_str(&value(element));
+    }
+    text.push(']');
+}
+
+fn content(value: Option<&[u8]>) -> Content<&[u8]> {
+    value.map_or(Content::Absent, Content::Value)
 }
 
 fn asked(key: &[u8]) -> Part<'_> {
     Part { key, ..Part::default() }
 }
 
-fn read<'a>(key: &'a [u8], value: Option<&'a Vec<u8>>) -> Part<'a> {
+fn read<'a>(key: &'a [u8], value: Option<&'a [u8]>) -> Part<'a> {
     Part { found: Some(content(value)), ..asked(key) }
 }
 
-fn write<'a>(key: &'a [u8], value: Option<&'a Vec<u8>>) -> Part<'a> {
+fn write<'a>(key: &'a [u8], value: Option<&'a [u8]>) -> Part<'a> {
     Part { wrote: Some(content(value)), ..asked(key) }
 }
 
 /// Visits each key that a request or its response names.
 pub fn visit_parts<'a>(
+    request: OperationRef<'a>,
+    answer: Option<AnswerRef<'a>>,
+    visit: &mut dyn FnMut(Part<'a>),
+) {
+    use OperationRef::{Cas, Delete, Get, Other, Put};
+    match (request, answer) {
+        (Get { key }, Some(AnswerRef::Got(it)))
+        | (Cas { key, .. }, Some(AnswerRef::Cas { swapped: false, previous: it })) => {
+            visit(read(key, it));
+        }
+        (Get { key }, _) | (Cas { key, .. }, Some(AnswerRef::Other(Answer::CasFailed))) => {
+            visit(asked(key));
+        }
+        (Cas { key, expected, new }, _) => {
+            visit(Part { found: Some(content(expected)), ..write(key, Some(new)) });
+        }
+        (Put { key, value }, _) => visit(write(key, Some(value))),
+        (Delete { key }, _) => visit(write(key, None)),
+        (Other(request), Some(AnswerRef::Other(answer))) => {
+            visit_parts_of_other(request, Some(answer), visit);
+        }
+        (Other(request), _) => visit_parts_of_other(request, None, visit),
+    }
+}
+
+fn visit_parts_of_other<'a>(
     request: &'a Operation,
     answer: Option<&'a Answer>,
     visit: &mut dyn FnMut(Part<'a>),
 ) {
     use Operation as O;
     match (request, answer) {
-        (O::Get { key }, Some(Answer::Got(it)))
-        | (O::Cas { key, .. }, Some(Answer::Cas { swapped: false, previous: it })) => {
-            visit(read(key, it.as_ref()));
-        }
-        (O::Get { key }, _) | (O::Cas { key, .. }, Some(Answer::CasFailed)) => visit(asked(key)),
-        (O::Cas { key, expected, new }, _) => {
-            visit(Part { found: Some(content(expected.as_ref())), ..write(key, Some(new)) });
-        }
         (O::Put { key, value, .. }, _) => visit(write(key, Some(value))),
-        (O::Delete { key }, _) => visit(write(key, None)),
         (O::BatchPut { pairs }, _) => pairs.iter().for_each(|it| visit(write(&it.0, Some(&it.1)))),
         (O::BatchDelete { keys }, _) => keys.iter().for_each(|key| visit(write(key, None))),
         (_, Some(Answer::GotBatch(all))) => {
-            all.iter().map(|it| read(&it.0, it.1.as_ref())).for_each(visit);
+            all.iter().map(|it| read(&it.0, it.1.as_deref())).for_each(visit);
         }
         (O::BatchGet { keys }, _) => keys.iter().for_each(|key| visit(asked(key))),
         (_, Some(Answer::Scanned(all))) => {
@@ -124,14 +189,22 @@ pub fn visit_parts<'a>(
                 visit_step(step, seen, |part| visit(Part { step: (number, step.name()), ..part }));
             }
         }
-        (O::Scan { .. } | O::DeleteRange { .. }, _) => {}
+        // A get, a delete or a CAS is never among the other operations.
+        (
+            O::Scan { .. }
+            | O::DeleteRange { .. }
+            | O::Get { .. }
+            | O::Delete { .. }
+            | O::Cas { .. },
+            _,
+        ) => {}
     }
 }
 
 fn visit_step<'a>(step: &'a Step, seen: Option<&'a Seen>, mut visit: impl FnMut(Part<'a>)) {
     let key = step.key();
     match seen {
-        Some(Seen::Value(it)) => visit(read(key, it.as_ref())),
+        Some(Seen::Value(it)) => visit(read(key, it.as_deref())),
         Some(Seen::List(all)) => visit(Part { list: Some(all), ..asked(key) }),
         Some(Seen::Pairs(all)) if all.is_empty() => visit(read(key, None)),
         Some(Seen::Pairs(all)) => {
@@ -139,7 +212,7 @@ fn visit_step<'a>(step: &'a Step, seen: Option<&'a Seen>, mut visit: impl FnMut(
                 visit(read(&it.0, Some(&it.1)));
             }
         }
-        None if step.is_write() => visit(write(key, step.value())),
+        None if step.is_write() => visit(write(key, step.value().map(Vec::as_slice))),
         None => visit(asked(key)),
     }
 }
@@ -150,7 +223,7 @@ pub fn concerns(request: OperationRef<'_>, keys: &BTreeSet<Key>) -> bool {
     match request {
         Get { key } | Put { key, .. } | Delete { key } | Cas { key, .. } => keys.contains(key),
         Other(Operation::Scan { .. } | Operation::DeleteRange { .. }) => !keys.is_empty(),
-        Other(request) => {
+        Other(_) => {
             let mut is_found = false;
             visit_parts(request, None, &mut |part| is_found |= keys.contains(part.key));
             is_found
@@ -159,78 +232,115 @@ pub fn concerns(request: OperationRef<'_>, keys: &BTreeSet<Key>) -> bool {
 }
 
 /// The request and the response, unless the operation is a plain get, put or delete.
-pub fn note(request: &Operation, answer: Option<&Answer>) -> Option<(String, String)> {
+pub fn note(
+    request: OperationRef<'_>,
+    answer: Option<AnswerRef<'_>>,
+    texts: &mut Texts,
+) -> Option<Note> {
+    let name = request.name();
+    let request = match request {
+        OperationRef::Get { .. } | OperationRef::Delete { .. } | OperationRef::Put { .. } => {
+            return None;
+        }
+        OperationRef::Cas { expected, new, .. } => texts
+            .add(|text| text.extend([name, " from ", &or_nothing(expected), " to ", &value(new)])),
+        OperationRef::Other(request) => texts.add(|text| write_request(text, request)),
+    };
+    Some(Note { request, response: texts.add(|text| write_response(text, answer)) })
+}
+
+fn write_request(text: &mut String, request: &Operation) {
     use Operation as O;
-    let or_nothing = |it: &Option<Vec<u8>>| it.as_deref().map_or_else(|| "nothing".into(), value);
-    let range = |start: &Key, end: Option<&[u8]>| {
-        format!("{}..{}", key(start), key(end.unwrap_or_default()))
+    let write_range = |text: &mut String, start: &Key, end: Option<&Key>| {
+        text.extend([
+            &shown(start, KEY_CHARS_MAX),
+            "..",
+            &shown(end.map_or(&[], |it| it), KEY_CHARS_MAX),
+        ]);
     };
-    let arguments = match request {
-        O::Get { .. } | O::Delete { .. } | O::Put { ttl_s: None, .. } => return None,
+    text.extend([request.name(), " "]);
+    match request {
         O::Put { value: it, ttl_s: Some(ttl), .. } => {
-            format!("{} with a TTL of {ttl} s", value(it))
+            _ = write!(text, "{} with a TTL of {ttl} s", value(it));
         }
-        O::Cas { expected, new, .. } => format!("from {} to {}", or_nothing(expected), value(new)),
-        O::BatchGet { keys } | O::BatchDelete { keys } => counted(keys.len(), "key"),
-        O::BatchPut { pairs } => counted(pairs.len(), "key"),
+        O::BatchGet { keys } | O::BatchDelete { keys } => *text += &counted(keys.len(), "key"),
+        O::BatchPut { pairs } => *text += &counted(pairs.len(), "key"),
         O::Scan { start, end, limit, reverse, .. } => {
-            let direction = if *reverse { " in reverse" } else { "" };
-            format!("{} limit {limit}{direction}", range(start, end.as_deref()))
+            write_range(text, start, end.as_ref());
+            _ = write!(text, " limit {limit}{}", if *reverse { " in reverse" } else { "" });
         }
-        O::DeleteRange { start, end } => range(start, end.as_deref()),
+        O::DeleteRange { start, end } => write_range(text, start, end.as_ref()),
         O::Transaction(it) => {
-            let scans = it.steps.iter().filter_map(|step| match step {
-                Step::Scan(it) => Some(format!(", scans {}", range(&it.start, Some(&it.end)))),
-                _ => None,
-            });
-            [format!("{:?}", it.mode).to_lowercase()].into_iter().chain(scans).collect()
+            let mode_at = text.len();
+            _ = write!(text, "{:?}", it.mode);
+            text[mode_at..].make_ascii_lowercase();
+            for step in &it.steps {
+                if let Step::Scan(scan) = step {
+                    *text += ", scans ";
+                    write_range(text, &scan.start, Some(&scan.end));
+                }
+            }
         }
+        O::Get { .. } | O::Delete { .. } | O::Cas { .. } | O::Put { ttl_s: None, .. } => {}
+    }
+}
+
+fn write_response(text: &mut String, answer: Option<AnswerRef<'_>>) {
+    let answer = match answer {
+        None | Some(AnswerRef::Done | AnswerRef::Got(_)) => return,
+        Some(AnswerRef::Cas { swapped: true, .. }) => return text.push_str("swapped"),
+        Some(AnswerRef::Cas { previous, .. }) => {
+            return text.extend(["not swapped, found ", &or_nothing(previous)]);
+        }
+        Some(AnswerRef::Other(answer)) => answer,
     };
-    let response = match answer {
-        None | Some(Answer::Done | Answer::Got(_)) => String::new(),
-        Some(Answer::Cas { swapped: true, .. }) => "swapped".into(),
-        Some(Answer::Cas { previous, .. }) => {
-            format!("not swapped, found {}", or_nothing(previous))
+    match answer {
+        Answer::CasFailed => *text += "not swapped",
+        Answer::GotBatch(all) => {
+            *text += &counted(all.iter().flat_map(|it| &it.1).count(), "value");
         }
-        Some(Answer::CasFailed) => "not swapped".into(),
-        Some(Answer::GotBatch(all)) => counted(all.iter().flat_map(|it| &it.1).count(), "value"),
-        Some(Answer::Scanned(all)) => counted(all.len(), "key"),
-        Some(Answer::ScannedKeys(all)) => counted(all.len(), "key"),
-        Some(Answer::Committed(it)) => {
+        Answer::Scanned(all) => *text += &counted(all.len(), "key"),
+        Answer::ScannedKeys(all) => *text += &counted(all.len(), "key"),
+        Answer::Committed(it) => {
+            *text += "committed";
             let all = [
-                ("start", it.start_ts),
-                ("for-update", it.for_update_ts),
-                ("commit", it.commit_ts),
+                (", start-ts ", it.start_ts),
+                (", for-update-ts ", it.for_update_ts),
+                (", commit-ts ", it.commit_ts),
             ];
-            let known =
-                all.into_iter().filter_map(|(name, ts)| Some(format!(", {name}-ts {}", ts?)));
-            ["committed".to_owned()].into_iter().chain(known).collect()
+            for (name, ts) in all {
+                if let Some(ts) = ts {
+                    text.extend([name, ts.format_into(&mut core::fmt::NumBuffer::new())]);
+                }
+            }
         }
-    };
-    Some((format!("{} {arguments}", request.name()), response))
+        Answer::Done | Answer::Got(_) | Answer::Cas { .. } => {}
+    }
 }
 
 /// A key as a page names it.
 pub fn key(bytes: &[u8]) -> String {
-    abbreviated(&Text(bytes.to_vec()).to_string(), KEY_CHARS_MAX)
+    shown(bytes, KEY_CHARS_MAX).into_owned()
+}
+
+fn or_nothing(bytes: Option<&[u8]>) -> Cow<'_, str> {
+    bytes.map_or(Cow::Borrowed("nothing"), value)
 }
 
 /// A value without the dots that workloads pad it with.
-fn value(bytes: &[u8]) -> String {
-    let mut length = bytes.len();
-    while length > 0 && bytes[length - 1] == b'.' {
-        length -= 1;
-    }
-    let bytes = if length > 0 && bytes.ends_with(b"....") { &bytes[..length] } else { bytes };
-    abbreviated(&Text(bytes.to_vec()).to_string(), VALUE_CHARS_MAX)
+fn value(bytes: &[u8]) -> Cow<'_, str> {
+    let last = bytes.iter().rposition(|byte| *byte != b'.').filter(|_| bytes.ends_with(b"...."));
+    shown(last.map_or(bytes, |last| &bytes[..=last]), VALUE_CHARS_MAX)
 }
 
 /// A long text ends with its hash, so that different texts stay different.
-fn abbreviated(text: &str, chars_max: usize) -> String {
+fn shown(bytes: &[u8], chars_max: usize) -> Cow<'_, str> {
+    let text = str::from_utf8(bytes)
+        .map_or_else(|_| Text(bytes.to_vec()).to_string().into(), Cow::Borrowed);
     if text.len() <= chars_max || text.chars().count() <= chars_max {
-        return text.to_owned();
+        return text;
     }
     let mut hasher = DefaultHasher::new();
     text.hash(&mut hasher);
-    format!("{text:.chars_max$}…#{:08x}", hasher.finish() as u32)
+    format!("{text:.chars_max$}…#{:08x}", hasher.finish() as u32).into()
 }

@@ -2,7 +2,7 @@
 
 use super::units::{DRAWN_MAX, LANES_MAX, seconds};
 use crate::terminal::{faults::shown_name, figures::length, frame::JOINT};
-use judge::Verdict;
+use judge::{Verdict, measurements::faults_seen::FaultSeen};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -47,8 +47,16 @@ pub fn bands(judged: &Verdict) -> Vec<Value> {
         .collect()
 }
 
+/// Returns the stores of a fault, without those that its name has, as `kill store-5` does.
+pub fn stores_beyond_name(fault: &FaultSeen) -> Vec<String> {
+    let name = fault.shown_name();
+    let mut stores = fault.store_names();
+    stores.retain(|store| !name.split([' ', '@', '=', '/']).any(|word| word == store));
+    stores
+}
+
 fn label(judged: &Verdict, fault: &judge::measurements::fault_effect::FaultJudged) -> String {
-    let stores = fault.seen.store_names();
+    let stores = stores_beyond_name(&fault.seen);
     let of = if stores.is_empty() { String::new() } else { format!(" of {}", stores.join(", ")) };
     format!(
         "{}{of}, gap {:.0} ms",
@@ -85,6 +93,7 @@ mod tests {
             first_success_after_ns: None,
         }];
         assert_eq!(faults(&judged).expect("a panel")["lanes"], json!(["kill store-6"]));
+        assert_eq!(bands(&judged)[0]["label"], "kill store-6, gap 0 ms");
     }
 
     #[test]

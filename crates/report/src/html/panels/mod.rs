@@ -12,7 +12,7 @@ mod service;
 mod units;
 mod violations;
 
-pub use faults::{bands, faults};
+pub use faults::{bands, faults, stores_beyond_name};
 pub use operations::{latency, throughput, throughput_by_operation};
 pub use processes::processes;
 pub use service::service;

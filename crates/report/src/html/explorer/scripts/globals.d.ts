@@ -19,6 +19,8 @@ interface Window {
 declare const DATA: {
   packs: string[];
   firstPack: number;
+  /** Where `#bug=NAME` leads: a pack, and in the run's own the index of a failure. */
+  bugs: { names: string[]; episode: number; failure: number | null; text: string }[];
   panels: unknown;
   bands: unknown;
   marks: unknown;

@@ -12,7 +12,7 @@ import { Scene } from "./scene.js";
 import { showStep } from "./step.js";
 import { showTab } from "./tabs.js";
 import { unpack } from "./unpack.js";
-import { forgetPendingUrl, remember, timeOf, viewOfUrl } from "./view.js";
+import { bugOf, forgetPendingUrl, remember, timeOf, viewOfUrl } from "./view.js";
 /** @import { Plot } from "./plot.js" */
 /** @import { View } from "./view.js" */
 
@@ -46,6 +46,7 @@ export class Explorer {
     if (showTab(view) !== "explorer") return;
     const hadFocus = byId("explorer").contains(document.activeElement);
     fill(byId("notice"), noticeOf(scene));
+    fill(byId("linked-bug"), linkedBug(view));
     showControls(scene);
     const overview = drawOverview(scene);
     // Only now is the height of everything above the panes known.
@@ -68,6 +69,13 @@ export class Explorer {
       byId("step").focus({ preventScroll: true });
     }
   }
+}
+
+/** @param {View} view */
+function linkedBug(view) {
+  const bug = bugOf(view);
+  if (bug) return `This link leads to ${view.bug}: ${bug.text}.`;
+  return view.bug && `This run has no finding named ${view.bug}.`;
 }
 
 /** @param {Scene} scene */

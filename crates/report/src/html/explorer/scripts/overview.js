@@ -4,7 +4,7 @@ import { FAULT_KINDS } from "./cluster.js";
 import { AXIS, LANE, Plot } from "./plot.js";
 import { partition } from "./search.js";
 import { NO_WINDOW } from "./view.js";
-import { label, moment } from "./words.js";
+import { faultName, label, moment } from "./words.js";
 /** @import { Scene } from "./scene.js" */
 
 const BUCKET_PIXELS = 4;
@@ -37,12 +37,12 @@ export function drawOverview(scene) {
 /** @param {Plot} plot @param {Scene} scene @param {number} y */
 export function drawFaults(plot, scene, y) {
   const { faults, events } = scene.run.head;
-  for (const { from, to, name, stores } of faults) {
-    const box = plot.box(from, to, y);
+  for (const fault of faults) {
+    const box = plot.box(fault.from, fault.to, y);
     if (!box) continue;
-    const text = [name, ...stores].join(" ");
+    const text = faultName(fault);
     plot.bar(box, "fault", 0.45);
-    plot.write(box, [text, name]);
+    plot.write(box, [text, fault.name]);
     plot.targets.push({ ...box, text: () => text });
   }
   for (const event of events) {

@@ -2,7 +2,7 @@
 
 import { around, clamp, partition } from "./search.js";
 import { Selected, idOf } from "./selection.js";
-import { FILTERS, NO_CURSOR, NO_FILTER, timeField, timeOf } from "./view.js";
+import { FILTERS, NO_CURSOR, NO_FILTER, bugOf, timeField, timeOf } from "./view.js";
 /** @import { Run } from "./run.js" */
 /** @import { View } from "./view.js" */
 
@@ -151,12 +151,14 @@ export class Scene {
 }
 
 /**
- * A view that asks for nothing opens at the first failure, fault or operation after the load.
+ * A view that asks for nothing opens at its bug, or else at the first failure, fault or operation
+ * after the load.
  * @param {Run} run @param {View} view
  */
 function withOpening(run, view) {
   const asks = FILTERS.some(it => view[it]) || view.op || view.at || view.from || view.to;
-  const failure = run.head.failures.find(it => it.wrong !== null || it.at !== null);
+  const own = run.head.failures[bugOf(view)?.failure ?? -1];
+  const failure = (own ? [own] : run.head.failures).find(it => it.wrong !== null || it.at !== null);
   if (asks) return view;
   if (!failure) return run.violations.length > 0 ? view : { ...view, ...afterLoad(run) };
   const isOfKey = !run.head.anomalies.some(it => it.operations.includes(failure.wrong ?? -1));
@@ -203,14 +205,15 @@ function afterLoad(run) {
 
 /**
  * A view names one of the events at its time: by its number among them, or as an explanation does,
- * by its log line or text.
+ * by its log line or text. An explanation may add to that text, as in `…; still active`.
  * @param {Run} run @param {View} view @param {?number} time
  */
 function eventOf(run, { event }, time) {
   const same = event ? run.head.events.filter(it => it.at === time) : [];
-  return same.find((it, number) =>
+  const exact = same.find((it, number) =>
     [String(number), it.text, `${it.log?.file}:${it.log?.line}`].includes(event ?? ""),
   );
+  return exact ?? same.find(it => event?.includes(it.text));
 }
 
 /** The log line that a view names by its file and number. @param {Run} run @param {View} view */
@@ -227,7 +230,8 @@ function accessOfView(selected, view, time) {
     const cited = run.citedStep(op);
     return cited !== undefined && selected.passes(cited) ? cited : selected.accessOf(op);
   }
-  // An operation that happens to run at a failure's moment has no part in it.
+  // An operation that happens to run at the moment of an event or a failure has no part in it.
+  if (view.event) return -1;
   if (
     time !== null &&
     run.head.failures.some(it => it.wrong === null && [it.since, it.at].includes(time))

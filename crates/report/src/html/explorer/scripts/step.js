@@ -5,7 +5,7 @@ import { FLAG } from "./run.js";
 import { around, partition } from "./search.js";
 import { NO_FILTER, NO_WINDOW, urlOf } from "./view.js";
 import { clientName, digits, duration, effect, exchange, label, moment } from "./words.js";
-import { keyEnd, serverName, span } from "./words.js";
+import { faultName, keyEnd, serverName, span } from "./words.js";
 /** @import { Child } from "./dom.js" */
 /** @import { Scene } from "./scene.js" */
 
@@ -34,12 +34,6 @@ function accessLink(scene, access, text) {
   const made = link(urlOf(scene.toAccess(access)), text ?? label(run, access, scene.anomaly));
   const by = ` ${clientName(run, op)}, ${span(run, op)}`;
   return text ? made : tag("span", made, tag("span.dim", by));
-}
-
-/** A fault with the stores that its name lacks. @param {import("./types.js").Fault} fault */
-function faultName({ name, stores }) {
-  const named = name.split(/[ @=/]/);
-  return [name, ...stores.filter(it => !named.includes(it))].join(" ");
 }
 
 /** @param {Scene} scene */

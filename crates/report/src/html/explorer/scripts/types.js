@@ -9,7 +9,8 @@
  *   assumed?: ?number, isUndecided?: boolean}} Wrong
  * @typedef {[name: ?string, status: "ordered" | "unordered" | "untraced", accesses: number,
  *   values: string[]]} Key
- * @typedef {{from: number, to: number, name: string, stores: string[]}} Fault
+ * @typedef {{from: number, to: number, name: string, stores: string[]}} Fault The stores are those
+ *   that the name lacks.
  * @typedef {{at: number, kind: string, store: ?number, region: ?number, text: string,
  *   inferred: boolean, log: ?{file: string, line: number, text: string}}} Happening
  * @typedef {[at: number, role: ?string, term: ?number]} RoleChange

@@ -5,7 +5,9 @@
 export const FILTERS = /** @type {const} */ (["key", "client", "store", "region", "value"]);
 /** `op` is an operation's event in the history, and `part` counts its accesses. */
 const CURSOR = /** @type {const} */ (["op", "part", "event", "at"]);
-const NAMES = /** @type {const} */ (["tab", "episode", ...FILTERS, ...CURSOR, "from", "to"]);
+/** `bug` names the finding at which the page opens. */
+const PLACE = /** @type {const} */ (["tab", "bug", "episode"]);
+const NAMES = /** @type {const} */ ([...PLACE, ...FILTERS, ...CURSOR, "from", "to"]);
 /** Browsers limit how often a page may change its URL. */
 const SETTLE_MS = 150;
 
@@ -17,7 +19,15 @@ export const NO_WINDOW = { from: "", to: "" };
 
 /** @returns {View} */
 export function viewOfUrl() {
-  return Object.fromEntries(new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")));
+  const fields = new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B"));
+  const view = Object.fromEntries(fields);
+  const bug = bugOf(view);
+  return bug ? { episode: String(bug.episode), ...view } : view;
+}
+
+/** The finding that a view names, if the run has it. @param {View} view */
+export function bugOf({ bug }) {
+  return bug ? DATA.bugs.find(it => it.names.includes(bug)) : undefined;
 }
 
 /** @param {View} view */

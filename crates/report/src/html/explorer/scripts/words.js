@@ -42,6 +42,9 @@ export function clientName(run, op) {
   return /^-?\d/.test(name) ? `client ${name}` : name;
 }
 
+/** @param {import("./types.js").Fault} fault */
+export const faultName = ({ name, stores }) => [name, ...stores].join(" ");
+
 /** Keys tend to differ at their ends. @param {string} key @param {number} room */
 export const keyEnd = (key, room) => (key.length > room ? `…${key.slice(1 - room)}` : key);
 

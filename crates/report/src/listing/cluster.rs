@@ -4,6 +4,7 @@ use super::{
     row::{Row, Rows},
     words::items,
 };
+use core::fmt::NumBuffer;
 use explain::timeline::{Event, Kind, Responder, Role, Timeline};
 use std::collections::BTreeMap;
 use text::words::decimal_seconds;
@@ -87,7 +88,7 @@ pub(super) fn list(event: &Event, rows: &mut Rows) {
 }
 
 /// Names a store and its role, in one word each.
-pub(super) fn responder(it: &Responder) -> String {
+pub(super) fn write_responder(out: &mut String, it: &Responder) {
     let role = match it.role {
         Some(Role::Leader) => " leader",
         Some(Role::StaleLeader) => " deposed",
@@ -96,5 +97,6 @@ pub(super) fn responder(it: &Responder) -> String {
         Some(Role::Learner) => " learner",
         None => "",
     };
-    format!("store-{}{}{role}", it.store, if it.inferred { "?" } else { "" })
+    let doubt = if it.inferred { "?" } else { "" };
+    out.extend(["store-", it.store.format_into(&mut NumBuffer::new()), doubt, role]);
 }

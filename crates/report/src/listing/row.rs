@@ -10,6 +10,8 @@ const ROOM: usize = 67;
 /// Remarks begin here if they can, which is after a get or a put of a YCSB key.
 const REMARK_AT: usize = 49;
 const GUTTER: usize = 2;
+/// The width of the first three columns.
+const HEAD_BYTES: usize = 33;
 /// As many as the widest gap, which is that before a remark.
 const SPACES: &str = "                                                 ";
 /// An event may be recorded after later ones, so this many rows wait for it.
@@ -42,19 +44,21 @@ pub(super) struct Rows {
     waiting: VecDeque<(u64, String)>,
     /// The lines that are due, each with its line break.
     due: String,
+    /// The memory of the last row that became due, for the next one.
+    spare: String,
 }
 
 impl Rows {
     pub fn new() -> Self {
         let is_terminal = std::io::stdout().is_terminal();
-        Self { is_terminal, waiting: VecDeque::new(), due: String::new() }
+        Self { is_terminal, waiting: VecDeque::new(), due: String::new(), spare: String::new() }
     }
 
     pub fn add(&mut self, at: u64, row: Row<'_>) {
         let lines = if self.is_terminal {
             row.wrapped().into_iter().map(escaped).collect::<Vec<_>>().join("\n")
         } else {
-            escaped(row.in_one_line())
+            escaped(row.in_one_line(std::mem::take(&mut self.spare)))
         };
         if self.waiting.back().is_none_or(|last| last.0 <= at) {
             self.waiting.push_back((at, lines));
@@ -75,7 +79,9 @@ impl Rows {
 
     fn release_first(&mut self) {
         if let Some((_, lines)) = self.waiting.pop_front() {
-            self.due.extend([&lines, "\n"]);
+            self.due.push_str(&lines);
+            self.due.push('\n');
+            self.spare = lines;
         }
         if self.due.len() >= CHUNK_BYTES {
             self.print();
@@ -92,13 +98,24 @@ impl Rows {
 
 /// Most lines are printable ASCII and our own arrows, which need no copy.
 fn escaped(line: String) -> String {
-    let is_plain = line.split('→').all(|part| part.bytes().all(|byte| matches!(byte, b' '..=b'~')));
-    if is_plain { line } else { text::escaped(line) }
+    if is_plain(line.as_bytes()) { line } else { text::escaped(line) }
+}
+
+fn is_plain(mut rest: &[u8]) -> bool {
+    while let Some(other) = rest.iter().position(|byte| !matches!(byte, b' '..=b'~')) {
+        let Some(after) = rest[other..].strip_prefix("→".as_bytes()) else { return false };
+        rest = after;
+    }
+    true
 }
 
 impl Row<'_> {
-    fn in_one_line(self) -> String {
-        let mut line = self.line(&with_remark(self.text, self.remark));
+    /// Replaces the text of a line.
+    fn in_one_line(self, mut line: String) -> String {
+        line.clear();
+        line.reserve(HEAD_BYTES + self.text.len());
+        self.write_head(&mut line);
+        write_with_remark(&mut line, self.text, self.remark);
         for note in self.notes {
             line.extend(["  ", note.kind, " ", &note.text]);
         }
@@ -111,7 +128,9 @@ impl Row<'_> {
         for remark in wrapped(self.remark, ROOM).into_iter().filter(|line| !line.is_empty()) {
             let room = ROOM.saturating_sub(remark.chars().count());
             let before = texts.pop_if(|it| it.chars().count() + GUTTER <= room);
-            texts.push(with_remark(&before.unwrap_or_default(), &remark));
+            let mut both = String::new();
+            write_with_remark(&mut both, &before.unwrap_or_default(), &remark);
+            texts.push(both);
         }
         let heads = [self].into_iter().chain(std::iter::repeat(Self::default()));
         let notes = self.notes.iter().flat_map(|it| {
@@ -121,33 +140,34 @@ impl Row<'_> {
     }
 
     fn line(self, text: &str) -> String {
+        let mut line = String::new();
+        self.write_head(&mut line);
+        line + text
+    }
+
+    fn write_head(self, line: &mut String) {
         // The columns are ASCII. `format!` would pad them one character at a time.
-        let padding = |column: &str, width: usize| &SPACES[..width.saturating_sub(column.len())];
+        let padding = |column: &str, width: usize| width.saturating_sub(column.len());
         let Self { time, process, kind, .. } = self;
-        [
-            padding(time, 11),
-            time,
-            "  ",
-            process,
-            padding(process, 10),
-            "  ",
-            kind,
-            padding(kind, 6),
-            "  ",
-            text,
-        ]
-        .concat()
+        line.push_str(&SPACES[..padding(time, 11)]);
+        line.push_str(time);
+        line.push_str("  ");
+        line.push_str(process);
+        line.push_str(&SPACES[..padding(process, 10) + GUTTER]);
+        line.push_str(kind);
+        line.push_str(&SPACES[..padding(kind, 6) + GUTTER]);
     }
 }
 
-fn with_remark(text: &str, remark: &str) -> String {
+fn write_with_remark(line: &mut String, text: &str, remark: &str) {
+    line.push_str(text);
     if remark.is_empty() {
-        return text.to_owned();
+        return;
     }
     let gutter = if text.is_empty() { 0 } else { GUTTER };
     let at = REMARK_AT.min(ROOM.saturating_sub(remark.chars().count()));
-    let spaces = at.saturating_sub(text.chars().count()).max(gutter);
-    [text, &SPACES[..spaces], remark].concat()
+    line.push_str(&SPACES[..at.saturating_sub(text.chars().count()).max(gutter)]);
+    line.push_str(remark);
 }
 
 #[cfg(test)]
@@ -161,6 +181,11 @@ mod tests {
         let row = Row { time: "", process: "client 1", kind: "ok", text, remark, notes };
         let lines = row.wrapped();
         assert!(lines.iter().all(|it| it.len() <= 100), "{lines:#?}");
-        assert!(lines.join(" ").split_whitespace().eq(row.in_one_line().split_whitespace()));
+        assert!(
+            lines
+                .join(" ")
+                .split_whitespace()
+                .eq(row.in_one_line(String::new()).split_whitespace())
+        );
     }
 }

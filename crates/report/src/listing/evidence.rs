@@ -2,23 +2,17 @@
 //!
 //! Nothing here fails a listing. Whatever cannot be found out becomes a gap.
 
-use super::{is_during, objections, row::Note};
-use crate::{
-    cli::ReportArgs,
-    commands::results::{check, named_run},
-};
+use super::{Selection, objections, row::Note};
 use checker::{
     Collector, History, KeyVerdict, RangeDetail, Validity,
     trace::{Blame, KeyTrace},
 };
-use explain::timeline::{Recording, Timeline};
-use histories::{Attempt, EventRef, Format, Key, Process, ReadError, jsonl::Text};
-use judge::{Verdict, diagnosis::explaining::run_of};
+use explain::timeline::Timeline;
+use histories::{Format, Key, Source, jsonl::Text};
+use judge::{Calls, Verdict};
 use std::collections::BTreeMap;
 use text::words::counted;
 
-/// The timeline learns the kind of keys, and regions that no log states, from this many operations.
-const OPERATIONS_MAX: usize = 100_000;
 /// The number of calls on invalid keys that are held in memory.
 const CALLS_MAX: u64 = 4_000_000;
 
@@ -76,40 +70,79 @@ pub(super) struct Evidence {
     pub gaps: Vec<String>,
 }
 
-impl Evidence {
-    pub fn gather(args: &ReportArgs, key: Option<&Key>) -> Self {
-        let (Ok(path), Some(source)) =
-            (named_run::history(&args.run), check::reopen(&args.run, args.reading))
-        else {
-            let gap = "a pipe is read only once, so wrong responses are not marked, and --key needs a whole key";
-            return Self { gaps: vec![gap.into()], ..Self::default() };
-        };
-        let run = run_of(&path);
-        let mut recording = Recording::default();
-        let mut record = |event: EventRef<'_>, attempts: &[Attempt]| {
-            if event.process == Process::Nemesis || recording.operation_count() < OPERATIONS_MAX {
-                recording.observe(event, attempts);
-            }
-        };
-        let judged = if let Some(run) = run.as_ref().filter(|run| run.history() == path) {
-            // The listing reports a malformed line when it gets there.
-            let _malformed = source.visit_with_attempts(|event, attempts| {
-                record(event, attempts);
-                Ok::<(), ReadError>(())
+/// The selected keys whose wrong responses are marked.
+#[derive(Default)]
+pub(super) struct InvalidKeys<'a> {
+    traced: Vec<&'a KeyVerdict>,
+    /// The number of further keys, which are undecided or have too many calls.
+    untraced: usize,
+}
+
+impl<'a> InvalidKeys<'a> {
+    pub fn of(judged: &'a Verdict, selection: &Selection) -> Self {
+        let key = selection.key.as_ref();
+        let selected =
+            judged.checked.keys.iter().filter(|it| key.is_none_or(|key| it.key.0 == *key));
+        let mut room = CALLS_MAX;
+        let (traced, others): (Vec<&KeyVerdict>, Vec<_>) =
+            selected.filter(|it| it.validity != Validity::Valid).partition(|it| {
+                let fits = it.validity == Validity::Invalid && it.calls <= room;
+                room -= if fits { it.calls } else { 0 };
+                fits
             });
-            report::html::assessed(run)
-        } else {
-            judge::check_history_with(&path, &args.reading.judging(&args.run), &mut record)
+        Self { traced, untraced: others.len() }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.traced.is_empty()
+    }
+
+    /// Returns a collector of their calls. A single key gets every scan that covers it.
+    pub fn collector(&self, source: &Source) -> Collector {
+        let detail = if self.traced.len() == 1 { RangeDetail::Full } else { RangeDetail::Bounded };
+        Collector::of_keys(self.traced.iter().map(|it| it.key.0.clone()))
+            .with_range_detail(detail)
+            .with_impossible(source.impossible_responses())
+            .lacking_times(source.lacks_times())
+            .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log))
+    }
+
+    /// Returns the calls that a check has kept, if they are all that [`Self::collector`] would get.
+    pub fn among(&self, calls: Calls) -> Option<History> {
+        let history = match calls {
+            Calls::All(history) | Calls::OfInvalidKeys(history) => history,
+            Calls::Forgotten => return None,
         };
-        let timeline = recording.finish(run.as_ref());
+        let lacks_scans = matches!(
+            self.traced[..], [only] if history.abridged_keys().contains_key(&only.key.0)
+        );
+        (!lacks_scans).then_some(history)
+    }
+}
+
+impl Evidence {
+    pub fn of_pipe() -> Self {
+        let gap = "a pipe is read only once, so wrong responses are not marked, and --key needs a whole key";
+        Self { gaps: vec![gap.into()], ..Self::default() }
+    }
+
+    /// `judged` is `None` for a history that was rejected, and `calls` if its calls were.
+    pub fn of(
+        timeline: Timeline,
+        judged: Option<&Verdict>,
+        (invalid, calls): (&InvalidKeys<'_>, Option<&History>),
+        selection: &Selection,
+    ) -> Self {
         let mut evidence = Self { gaps: timeline.gaps().to_vec(), timeline, marks: Marks::new() };
-        let marked = judged.ok().and_then(|it| {
+        let marked = judged.and_then(|it| {
             evidence.gaps.extend(it.import.assumed.iter().cloned());
-            evidence.mark_transactions(&it);
-            evidence.mark_examples(&it);
-            evidence.mark_keys(&it, args, key)?;
-            if key.is_none() {
-                evidence.mark_misses(&it);
+            evidence.mark_transactions(it);
+            evidence.mark_examples(it);
+            let traces =
+                if invalid.is_empty() { Vec::new() } else { calls?.traces(&invalid.traced) };
+            evidence.mark_keys(&traces, invalid.untraced, it.has_clock(), selection);
+            if selection.key.is_none() {
+                evidence.mark_misses(it);
             }
             Some(())
         });
@@ -181,57 +214,32 @@ impl Evidence {
         }
     }
 
-    fn mark_keys(&mut self, judged: &Verdict, args: &ReportArgs, key: Option<&Key>) -> Option<()> {
-        let selected =
-            judged.checked.keys.iter().filter(|it| key.is_none_or(|key| it.key.0 == *key));
-        let mut room = CALLS_MAX;
-        let (traced, others): (Vec<&KeyVerdict>, Vec<_>) =
-            selected.filter(|it| it.validity != Validity::Valid).partition(|it| {
-                let fits = it.validity == Validity::Invalid && it.calls <= room;
-                room -= if fits { it.calls } else { 0 };
-                fits
-            });
-        let has_clock = judged.has_clock();
-        let mut incomplete = others.len();
-        if !traced.is_empty() {
-            let history = read(args, &traced)?;
-            for trace in history.traces(&traced) {
-                incomplete += usize::from(!trace.is_complete);
-                self.mark(&trace, has_clock, |ns| !has_clock || is_during(args, ns));
-            }
+    fn mark_keys(
+        &mut self,
+        traces: &[KeyTrace<'_>],
+        untraced: usize,
+        has_clock: bool,
+        selection: &Selection,
+    ) {
+        for trace in traces {
+            self.mark(trace, has_clock, |ns| !has_clock || selection.has_time(ns));
         }
+        let incomplete = untraced + traces.iter().filter(|trace| !trace.is_complete).count();
         if incomplete > 0 {
             self.gaps.push(format!(
                 "marks may be missing on {incomplete} of the keys, which are undecided or too costly to trace"
             ));
         }
-        Some(())
     }
 
     fn mark(&mut self, trace: &KeyTrace<'_>, has_clock: bool, is_listed: impl Fn(u64) -> bool) {
+        let names = objections::StateNames::of(trace);
         for access in trace.accesses.iter().filter(|it| it.finish_ns.is_none_or(&is_listed)) {
-            let Some(expected) = objections::against(trace, access, has_clock) else { continue };
-            let (key, found) = (trace.key.to_vec(), access.found.map(|it| trace.name(it)));
+            let Some(expected) = objections::against(&names, access, has_clock) else { continue };
+            let (key, found) = (trace.key.to_vec(), access.found.map(|it| names.name(it)));
             let is_certain = access.wrong.as_ref().is_some_and(|it| it.blame == Blame::Certain);
             let mark = Mark::State { key, found, expected, is_certain };
             self.marks.entry(access.operation).or_default().push(mark);
         }
     }
-}
-
-/// Reads the calls on some keys, and keeps nothing else.
-fn read(args: &ReportArgs, keys: &[&KeyVerdict]) -> Option<History> {
-    let source = check::reopen(&args.run, args.reading)?;
-    let detail = if keys.len() == 1 { RangeDetail::Full } else { RangeDetail::Bounded };
-    let mut collector = Collector::of_keys(keys.iter().map(|it| it.key.0.clone()))
-        .with_range_detail(detail)
-        .with_impossible(source.impossible_responses())
-        .lacking_times(source.lacks_times())
-        .with_literal_values(matches!(source.format, Format::Edn | Format::Json | Format::Log));
-    let mut is_accepted = true;
-    let visited = source.visit(|event| {
-        is_accepted = is_accepted && collector.observe(event).is_ok();
-        Ok::<(), ReadError>(())
-    });
-    (visited.is_ok() && is_accepted).then(|| collector.finish())
 }

@@ -1,0 +1,46 @@
+//! Pages of whole run directories.
+
+use super::{Focus, Gathered, assessed_with, html, title};
+use run_directory::RunDirectory;
+use std::{fs, path::Path};
+
+/// A run with one of the histories of the corpus, which are all short.
+fn run_with(folder: &Path, history: &Path) -> RunDirectory {
+    let run = RunDirectory::at(folder.to_owned());
+    fs::copy(history, run.history()).expect("copied");
+    run
+}
+
+#[test]
+fn the_reading_of_the_check_gives_the_same_page_as_a_second_one() {
+    let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../histories");
+    let folder = tempfile::tempdir().expect("a folder");
+    for name in [
+        "corpus/cas-chain.jsonl",
+        "corpus/batch-put-lost-a-key.jsonl",
+        "corpus/get-never-returned.jsonl",
+        "corpus/delete-range-left-a-key.jsonl",
+        "transactions/scan-misses-a-key.jsonl",
+    ] {
+        // A compressed history gets a collector of its own, and a short plain one the check's calls.
+        for file in ["history.jsonl", "history.jsonl.zst"] {
+            let run = run_with(folder.path(), &corpus.join(name));
+            let mut gathered = Gathered::of(Path::new(file));
+            let judged = assessed_with(&run, &mut gathered).expect("a verdict");
+            let page = |gathered| html(&run, Ok(&judged), &Focus::default(), gathered);
+            let read_again = page(Gathered::default()).expect("a page");
+            fs::write(run.history(), "no longer a history").expect("written");
+            assert!(page(gathered).expect("no second reading") == read_again, "{name}, {file}");
+        }
+    }
+}
+
+#[test]
+fn a_run_of_a_night_has_its_label_as_its_title() {
+    let night = tempfile::tempdir().expect("a folder");
+    let run =
+        RunDirectory::at(night.path().join("runs/round-4.binaries/fuzz/20260101T000000.000Z"));
+    assert_eq!(title(&run), "fuzz 20260101T000000.000Z");
+    fs::write(night.path().join("journal.jsonl"), "").expect("written");
+    assert_eq!(title(&run), "round-4.binaries 20260101T000000.000Z");
+}
