@@ -95,9 +95,8 @@ fn plan_tests(
     client_tests::fit(results, interrupt);
     preparation::arrange(&mut results.matrix, &header, &Earlier::of(&results.past));
     let failing = FailingPlans::of(results.nights());
-    let mut triaged_plans = failing.names();
-    triaged_plans
-        .retain(|name| triage.is_some_and(|triage| triage.covers(name, results, &request.targets)));
+    let triaged_plans =
+        triage.map_or_default(|triage| triage.covered_plans(results, &request.targets));
     let sources = Sources {
         header: &header,
         rows: &results.journal.rows,

@@ -158,6 +158,31 @@ impl Failures {
     }
 }
 
+/// The runs that passed, and how many of them had a fault that causes each event.
+#[derive(Debug, Clone, Default)]
+pub struct Passes {
+    pub(super) runs: u32,
+    aimed: BTreeMap<Trigger, u32>,
+}
+
+impl Passes {
+    /// Counts a run whose faults cause these events.
+    pub fn add(&mut self, aims: &BTreeSet<Trigger>) {
+        self.runs = self.runs.saturating_add(1);
+        count(&mut self.aimed, aims.iter().copied());
+    }
+
+    /// Counts the runs of another target.
+    pub fn merge(&mut self, other: &Self) {
+        self.runs = self.runs.saturating_add(other.runs);
+        add_counts(&mut self.aimed, &other.aimed);
+    }
+
+    pub(super) fn with(&self, trigger: Trigger) -> u32 {
+        self.aimed.get(&trigger).copied().unwrap_or(0)
+    }
+}
+
 /// Four fifths suffice, because one run may lack its logs or show another bug.
 fn is_most(part: u32, all: u32) -> bool {
     5 * u64::from(part) >= 4 * u64::from(all)

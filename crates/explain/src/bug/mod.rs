@@ -10,7 +10,7 @@ mod failures;
 #[cfg(test)]
 mod tests;
 
-pub use failures::{Failures, Lead};
+pub use failures::{Failures, Lead, Passes};
 
 use crate::{Component, Trigger};
 use serde::{Deserialize, Serialize};
@@ -73,7 +73,7 @@ impl Shrunk {
 impl Diagnosis {
     /// `failures` includes the run of the reproducer. `passed` has the events that the faults of each
     /// passing run were meant to cause.
-    pub fn of(failures: Failures, passed: &[&BTreeSet<Trigger>], shrunk: Option<&Shrunk>) -> Self {
+    pub fn of(failures: Failures, passed: &Passes, shrunk: Option<&Shrunk>) -> Self {
         let mut shared = failures.shared();
         shared.retain(|trigger| shrunk.is_none_or(|shrunk| shrunk.has(*trigger)));
         let evidence = Evidence { failures, shared, shrunk };
@@ -160,7 +160,7 @@ impl Evidence<'_> {
         (!is_ruled_out).then_some(component)
     }
 
-    fn grounds(&self, trigger: Option<Trigger>, passed: &[&BTreeSet<Trigger>]) -> Vec<String> {
+    fn grounds(&self, trigger: Option<Trigger>, passed: &Passes) -> Vec<String> {
         let mut grounds = Vec::new();
         let rivals = self.shared.iter().copied().filter(|other| {
             trigger
@@ -169,11 +169,11 @@ impl Evidence<'_> {
         grounds
             .extend(self.failures.describe(&trigger.into_iter().chain(rivals).collect::<Vec<_>>()));
         if let Some(trigger) = trigger
-            && !passed.is_empty()
+            && passed.runs > 0
         {
-            let with = passed.iter().filter(|aims| aims.contains(&trigger)).count();
-            let all = counted(passed.len(), "passing run");
-            let meaning = if 2 * with < passed.len() {
+            let with = passed.with(trigger);
+            let all = counted(passed.runs, "passing run");
+            let meaning = if with < passed.runs.div_ceil(2) {
                 "which supports this"
             } else {
                 "so that alone is not enough"

@@ -24,15 +24,17 @@ fn reproducer(aims: &[Trigger], preceded_by: &[Trigger]) -> Shrunk {
 }
 
 fn answer(leads: &[Lead], shrunk: Option<&Shrunk>) -> (Option<Trigger>, Option<Component>) {
-    let diagnosis = Diagnosis::of(failures(leads), &[], shrunk);
+    let diagnosis = Diagnosis::of(failures(leads), &Passes::default(), shrunk);
     (diagnosis.trigger, diagnosis.component)
 }
 
 #[test]
 fn the_restart_that_all_failures_share_is_the_trigger_with_its_counts() {
     let leads = [lead(&[Restart, Split]), lead(&[Restart]), lead(&[Restart, Snapshot])];
-    let passed = [BTreeSet::from([Restart]), BTreeSet::from([Split])];
-    let diagnosis = Diagnosis::of(failures(&leads), &Vec::from_iter(&passed), None);
+    let mut passed = Passes::default();
+    passed.add(&[Restart].into());
+    passed.add(&[Split].into());
+    let diagnosis = Diagnosis::of(failures(&leads), &passed, None);
     assert_eq!(diagnosis.component, Some(Component::Recovery));
     assert_eq!(
         diagnosis.trigger_sentence(),
@@ -45,7 +47,7 @@ fn the_restart_that_all_failures_share_is_the_trigger_with_its_counts() {
 #[test]
 fn the_events_of_churn_are_no_trigger_until_a_reproducer_needs_one() {
     let leads = vec![lead(&[Merge, Split, Snapshot]); 5];
-    let unshrunk = Diagnosis::of(failures(&leads), &[], None);
+    let unshrunk = Diagnosis::of(failures(&leads), &Passes::default(), None);
     assert_eq!((unshrunk.trigger, unshrunk.component), (None, None));
     assert!(unshrunk.trigger_sentence().starts_with("unknown: 5 of 5 failures followed"));
     let churn = reproducer(&[Merge, Split, Snapshot], &[Merge, Snapshot]);
@@ -62,7 +64,7 @@ fn an_event_that_the_reproducer_lacks_is_never_blamed() {
     let leads = vec![Lead { blamed: Some(Merge), component, ..lead(&[Merge]) }; 9];
     assert_eq!(answer(&leads, None), (Some(Merge), component));
     let mut calm = reproducer(&[], &[Split]);
-    let diagnosis = Diagnosis::of(failures(&leads), &[], Some(&calm));
+    let diagnosis = Diagnosis::of(failures(&leads), &Passes::default(), Some(&calm));
     assert_eq!(diagnosis.trigger_sentence(), "none: its reproducer has no faults");
     assert_eq!(diagnosis.component, None);
     calm.lead = Some(Lead { component: Some(Component::Transactions), ..lead(&[]) });
@@ -93,7 +95,7 @@ fn a_kill_is_not_blamed_on_recovery_if_its_other_effects_may_be_the_cause() {
 
 #[test]
 fn nothing_is_claimed_without_evidence_or_from_runs_that_disagree() {
-    assert_eq!(Diagnosis::of(Failures::default(), &[], None).trigger_sentence(), "unknown");
+    assert_eq!(Diagnosis::of(Failures::default(), &Passes::default(), None).trigger_sentence(), "unknown");
     let voting = |component| Lead { component: Some(component), ..lead(&[]) };
     let leads = [voting(Component::Raft), voting(Component::LeaseReads)];
     assert_eq!(answer(&leads, None), (None, None));

@@ -37,9 +37,9 @@ fn of(
     all.extend(matrix.skipped().filter(|_| summaries.is_empty()));
     all.extend(summaries.into_iter().flat_map(|it| it.skipped));
     matrix.impossible.clear();
-    let place = |label: &str| matrix.cells.iter().position(|cell| cell.label == label);
+    let places = matrix.places();
     all.sort_by_cached_key(|it| {
-        (it.reason.is_impossible(), place(&it.label).filter(|_| !it.reason.is_impossible()))
+        (it.reason.is_impossible(), places.get(&*it.label).copied().filter(|_| !it.reason.is_impossible()))
     });
     all.retain(|it| counted.insert(it.label.clone()));
     all

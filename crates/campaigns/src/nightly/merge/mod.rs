@@ -39,7 +39,7 @@ use jiff::Timestamp;
 use run_directory::{latest::follow, plain_file};
 use shards::{Excluded, ShardNight, Shards};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     path::{Path, PathBuf},
 };
 use text::complain;
@@ -239,8 +239,9 @@ pub(crate) fn merged(
 fn remove_replaced_plans(results: &Results, failing: &FailingPlans) {
     let shows_bug = |row: &&Record| row.outcome == RunOutcome::Invalid || row.shows_declared_bug();
     let failed = results.journal.rows.iter().filter(shows_bug);
-    for name in failed.filter_map(|row| row.saved.as_ref()) {
-        if results.store.bugs.of_plan(name).next().is_none() {
+    let needed = results.store.bugs.by_plan();
+    for name in failed.filter_map(|row| row.saved.as_deref()) {
+        if !needed.contains_key(name) {
             failing.remove(name);
         }
     }
@@ -249,20 +250,17 @@ fn remove_replaced_plans(results: &Results, failing: &FailingPlans) {
 /// Counts every run before any triage, so that no shard proves a fix on a build on which another
 /// has shown the bug. Of two new reproducers the first stays, so finished searches come first.
 fn count_bugs(store: &mut BugStore, shards: &[ShardNight], night: &str) {
-    let mut journals = Vec::new();
-    for ShardNight { journal, merged_into, .. } in shards {
-        for earlier in merged_into {
-            store.bugs.rename_night(earlier, night);
-        }
-        store.count(Observation::of_runs(&journal.header, &journal.rows, night));
-        journals.push(journal);
+    for earlier in shards.iter().flat_map(|shard| &shard.merged_into).collect::<BTreeSet<_>>() {
+        store.bugs.rename_night(earlier, night);
     }
+    let mut journals: Vec<&NightJournal> = shards.iter().map(|shard| &shard.journal).collect();
+    let of_runs = |journal: &&NightJournal| Observation::of_runs(&journal.header, &journal.rows, night);
+    let mut observations: Vec<Observation> = journals.iter().flat_map(of_runs).collect();
     journals.sort_by_cached_key(|journal| {
         Triaged::totals(&journal.triaged).iter().filter(|total| !total.finished).count()
     });
-    for journal in journals {
-        store.count(journal.observations(&[], night));
-    }
+    observations.extend(journals.iter().flat_map(|journal| journal.observations(&[], night)));
+    store.count(observations);
 }
 
 /// Takes the shards' coverage, plans and archives. An earlier merge is replaced only if all its
@@ -395,10 +393,10 @@ pub(crate) fn rows(shards: &[&NightJournal], matrix: &Matrix) -> Vec<Record> {
         earlier_tries.extend(tries);
     }
     last_tries.sort_by_key(|row| row.outcome);
-    let place = |row: &Record| matrix.cells.iter().position(|cell| cell.label == row.label);
+    let places = matrix.places();
     runs.sort_by_cached_key(|row| {
         let round = if let Role::Round { number } = row.step.role { Some(number) } else { None };
-        (row.kind == StepReason::Matrix, round, place(row))
+        (row.kind == StepReason::Matrix, round, places.get(&*row.label).copied())
     });
     earlier_tries.into_iter().chain(last_tries).chain(runs).collect()
 }

@@ -57,9 +57,9 @@ pub fn restore_bugs(bugs: &mut Bugs, nights: &Path, past: &[PastNight]) {
         bugs.count(observations.into_iter().map(|own| own.after(&known)));
     }
     // The summary that listed a case may be gone.
-    let is_listed = |key: &String| listed.iter().any(|(_, view)| view.key == *key);
+    let listed: BTreeSet<&String> = listed.iter().map(|(_, view)| &view.key).collect();
     for bug in
-        bugs.0.values_mut().filter(|bug| !recorded.contains(&bug.key) && !is_listed(&bug.key))
+        bugs.0.values_mut().filter(|bug| !recorded.contains(&bug.key) && !listed.contains(&bug.key))
     {
         add_case(bug, None, nights, &saved);
     }

@@ -10,13 +10,15 @@ use crate::{
     CampaignError,
     ledger::{Record, RunOutcome},
 };
+use parking_lot::Mutex;
 use run_directory::{
     file_name,
     plain_file::{self, PLAN_BYTES_MAX},
 };
 use serde_json::Value;
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
+    hash::{DefaultHasher, Hash, Hasher},
     path::{Path, PathBuf},
 };
 
@@ -38,6 +40,17 @@ pub struct FailingPlan {
 #[derive(Debug)]
 pub struct FailingPlans {
     path: PathBuf,
+    /// The names of the plans by their [`Likeness::digest`], the newest first. The folder is read only
+    /// once for this, so it lacks what others have saved since, and may list what they have removed.
+    by_hash: Mutex<Option<BTreeMap<u64, Vec<String>>>>,
+}
+
+/// What is equal in two plans of which one is enough.
+#[derive(Debug, PartialEq, Eq, Hash)]
+struct Likeness {
+    is_of_error: bool,
+    /// The plan without its seed, the values drawn from it, and the version that drew it.
+    plan: Value,
 }
 
 impl FailingPlan {
@@ -67,21 +80,33 @@ pub fn label_of(name: &str) -> String {
     format!("{LABEL}{name}")
 }
 
-/// Returns a plan without its seed, the values drawn from it, and the version that drew it.
-fn apart_from_its_seed(plan: &Path) -> Option<Value> {
-    let mut plan = serde_json::to_value(plan::Plan::read(plan).ok()?).ok()?;
-    plan["config"].as_object_mut()?.remove("seed")?;
-    let fields = plan.as_object_mut()?;
-    for drawn in ["faults", "tool-version"] {
-        fields.remove(drawn);
+/// Returns the name of the saved plan that the step with this label repeats.
+pub fn name_in(label: &str) -> Option<&str> {
+    label.strip_prefix(LABEL)
+}
+
+impl Likeness {
+    fn of(file: &Path, is_of_error: bool) -> Option<Self> {
+        let mut plan = serde_json::to_value(plan::Plan::read(file).ok()?).ok()?;
+        plan["config"].as_object_mut()?.remove("seed")?;
+        let fields = plan.as_object_mut()?;
+        for drawn in ["faults", "tool-version"] {
+            fields.remove(drawn);
+        }
+        Some(Self { is_of_error, plan })
     }
-    Some(plan)
+
+    fn digest(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        self.hash(&mut hasher);
+        hasher.finish()
+    }
 }
 
 impl FailingPlans {
     /// The folder of failing plans in the folder of all nights.
     pub fn of(nights: &Path) -> Self {
-        Self { path: nights.join("failing-plans") }
+        Self { path: nights.join("failing-plans"), by_hash: Mutex::default() }
     }
 
     pub fn path(&self) -> &Path {
@@ -117,11 +142,11 @@ impl FailingPlans {
         if row.outcome < RunOutcome::Invalid && !row.shows_declared_bug() {
             return Ok(None);
         }
-        match self.all().into_iter().find(|saved| saved.label() == row.label) {
+        match name_in(&row.label).filter(|name| self.has(name)) {
             None if is_repeated && plan.is_file() => {
                 self.keep(plan, &row.plan_name(), row.outcome).map(Some)
             }
-            saved => Ok(saved.map(|saved| saved.name)),
+            saved => Ok(saved.map(Into::into)),
         }
     }
 
@@ -134,20 +159,41 @@ impl FailingPlans {
         outcome: RunOutcome,
     ) -> Result<String, CampaignError> {
         let name = file_name::of(name);
-        let crashed = outcome == RunOutcome::Crash;
-        let apart = apart_from_its_seed(plan);
-        let is_like = |kept: &FailingPlan| {
-            kept.is_of_error() == crashed
-                && apart.is_some()
-                && apart_from_its_seed(&kept.path) == apart
-        };
-        if let Some(kept) = self.all().into_iter().find(|kept| kept.name == name || is_like(kept)) {
-            return Ok(kept.name);
+        if self.has(&name) {
+            return Ok(name);
         }
-        let name = format!("{}{name}", if crashed { CRASH } else { "" });
+        let is_of_error = outcome == RunOutcome::Crash;
+        let name = format!("{}{name}", if is_of_error { CRASH } else { "" });
+        if let Some(own) = Likeness::of(plan, is_of_error) {
+            let mut by_hash = self.by_hash.lock();
+            let names = by_hash.get_or_insert_with(|| self.read_all()).entry(own.digest());
+            let names = names.or_default();
+            if let Some(kept) = names.iter().find(|kept| self.likeness(kept).as_ref() == Some(&own)) {
+                return Ok(kept.clone());
+            }
+            names.insert(0, name.clone());
+        }
         let unreadable = |error| CampaignError::Unreadable(plan.into(), error);
         self.write(&name, &plain_file::read(plan, PLAN_BYTES_MAX).map_err(unreadable)?)?;
         Ok(name)
+    }
+
+    fn has(&self, name: &str) -> bool {
+        !name.contains('/') && self.file(name).symlink_metadata().is_ok()
+    }
+
+    fn likeness(&self, name: &str) -> Option<Likeness> {
+        Likeness::of(&self.file(name), name.starts_with(CRASH))
+    }
+
+    fn read_all(&self) -> BTreeMap<u64, Vec<String>> {
+        let mut by_hash = BTreeMap::<_, Vec<_>>::new();
+        for FailingPlan { name, .. } in self.all() {
+            if let Some(likeness) = self.likeness(&name) {
+                by_hash.entry(likeness.digest()).or_default().push(name);
+            }
+        }
+        by_hash
     }
 
     /// Saves a plan in place of any with this name.
@@ -222,5 +268,10 @@ mod tests {
             plans.all().iter().map(|it| it.first_run().to_owned()).collect();
         first.sort();
         assert_eq!(first, ["run-1", "run-2", "run-4"]);
+
+        let next_night = FailingPlans::of(directory.path());
+        assert_eq!(next_night.keep(&plan, "later", RunOutcome::Invalid).expect("kept"), "run-4");
+        next_night.remove("run-4");
+        assert_eq!(keep(5, 20, RunOutcome::Invalid), 3, "a removed plan stands for no other");
     }
 }

@@ -81,12 +81,14 @@ impl Sources<'_> {
 
         let mut saved = self.failing.all();
         saved.sort_by_cached_key(|plan| earlier.last_pass(&plan.label()));
+        let bugs_by_plan = self.bugs.by_plan();
         for plan in saved.iter().filter(|plan| self.is_due(plan)) {
-            let is_fixed = self.bugs.are_resolved(&plan.name);
+            let bugs = bugs_by_plan.get(&*plan.name).map_or_default(Vec::as_slice);
+            let is_fixed = !bugs.is_empty() && bugs.iter().all(|bug| bug.is_resolved());
             let is_reproducer = self.bugs.0.get(&plan.name).is_some_and(Bug::is_followed);
             // Otherwise a failed job would pass the next time only because other tests ran.
             let is_open = is_reproducer || earlier.last_pass(&plan.label()).is_none();
-            match self.retry(plan, is_fixed) {
+            match self.retry(plan, self.failure_of(plan, bugs), is_fixed) {
                 Ok(test) if is_open && !is_fixed => tests.required.push(test),
                 Ok(test) => tests.repetitions.push(test),
                 Err(unusable) => skipped.push(unusable),
@@ -146,8 +148,9 @@ impl Sources<'_> {
         })
     }
 
-    fn failure_of(&self, saved: &FailingPlan) -> Failed {
-        if let Some(bug) = self.bugs.of_plan(&saved.name).min_by_key(|bug| bug.key != saved.name) {
+    /// `bugs` are those that the plan has shown.
+    fn failure_of(&self, saved: &FailingPlan, bugs: &[&Bug]) -> Failed {
+        if let Some(bug) = bugs.iter().min_by_key(|bug| bug.key != saved.name) {
             let is_gone = |origin| self.targets.successor(origin).is_none();
             let target =
                 bug.targets.iter().min_by_key(|it| (it.fixed.is_some(), is_gone(&it.origin)));
@@ -170,8 +173,8 @@ impl Sources<'_> {
 
     /// Returns the replay of a saved plan on the target that showed its failure, with tonight's
     /// server settings. That of a fixed bug counts as a probe.
-    fn retry(&self, saved: &FailingPlan, is_fixed: bool) -> Result<Test, Skipped> {
-        let Failed { origin, issue, settings } = self.failure_of(saved);
+    fn retry(&self, saved: &FailingPlan, failed: Failed, is_fixed: bool) -> Result<Test, Skipped> {
+        let Failed { origin, issue, settings } = failed;
         let origin = origin.as_ref();
         let step = Step::from(Role::EarlierFailure { issue });
         let unusable = |why| {

@@ -19,7 +19,7 @@ pub fn avoid(test: &mut Test, results: &Results) -> Vec<String> {
     let bugs = results.store.bugs.0.values();
     let mut sentences = Vec::new();
     for bug in bugs.filter(|bug| is_repeated(bug, &results.journal.rows)) {
-        if let Some(trigger) = bug.diagnosis(&[]).trigger
+        if let Some(trigger) = bug.trigger()
             && let Some(plan) = triggers::without(&test.cell.plan, trigger)
         {
             test.cell.plan = plan;

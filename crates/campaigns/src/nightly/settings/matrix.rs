@@ -114,6 +114,11 @@ impl Matrix {
         self.impossible.push((label.into(), why));
     }
 
+    /// Returns the index of each cell, by its label.
+    pub(crate) fn places(&self) -> BTreeMap<&str, usize> {
+        self.cells.iter().enumerate().map(|(place, cell)| (&*cell.label, place)).collect()
+    }
+
     pub(crate) fn step_of(&self, label: &str) -> Step {
         self.steps.get(label).cloned().unwrap_or_default()
     }

@@ -95,7 +95,7 @@ fn search_from(case: &Case, row: &Record, night: &Path) -> Result<Search, Campai
     let found = row.findings.iter().find(|found| case.bug.goes_by(found)).ok_or_else(gone)?;
     let mut search = searches::begin(found.undeclared_identity(), &RunDirectory::at(run), night)?;
     if let Some(clue) = &mut search.wanted.clue {
-        clue.trigger = case.bug.diagnosis(&[]).trigger.or(clue.trigger);
+        clue.trigger = case.bug.trigger().or(clue.trigger);
         clue.preceded_by = case.bug.shown.failures.suspects();
     }
     Ok(search)

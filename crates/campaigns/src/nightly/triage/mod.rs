@@ -22,12 +22,11 @@ mod tests;
 
 pub use super::records::bugs::QuestionKind;
 pub use case::{Case, Open, Work};
-pub use cases::LIMIT_MS_MIN;
 pub use question::Question;
 
 use super::{
     records::{
-        bugs::{Bug, Observation, OnBaseline, Triaged},
+        bugs::{Observation, OnBaseline, Triaged},
         folders,
         results::Results,
     },
@@ -44,6 +43,7 @@ use cases::Cases;
 use parking_lot::Mutex;
 use plan::config::{Config, hidden_line};
 use std::{
+    collections::BTreeSet,
     fs::{self, File},
     io::Write,
     panic::{AssertUnwindSafe, catch_unwind},
@@ -101,11 +101,15 @@ impl Triage {
         all
     }
 
-    /// Returns true if questions follow the bugs of a saved plan, so that it need not run as a test.
-    pub fn covers(&self, saved_plan: &str, results: &Results, targets: &Targets) -> bool {
-        let has_case = |bug: &Bug| !self.cases.of_bug(bug, results, targets).is_empty();
-        let followed = results.store.bugs.of_plan(saved_plan).filter(|bug| bug.is_followed());
-        followed.map(has_case).min().unwrap_or(false)
+    /// Returns the saved plans whose bugs have questions, so that they need not run as tests.
+    pub fn covered_plans(&self, results: &Results, targets: &Targets) -> BTreeSet<String> {
+        let mut covered = BTreeSet::new();
+        let mut uncovered = BTreeSet::new();
+        for bug in results.store.bugs.0.values().filter(|bug| bug.is_followed()) {
+            let has_case = !self.cases.of_bug(bug, results, targets).is_empty();
+            if has_case { &mut covered } else { &mut uncovered }.extend(bug.plans.iter().cloned());
+        }
+        &covered - &uncovered
     }
 
     /// Makes and records one step, and returns a line about it. Returns `None` after an interrupt.

@@ -25,6 +25,8 @@ use judge::Verdict;
 use plan::Plan;
 use run_directory::{RunDirectory, file_name};
 use std::{
+    collections::BTreeMap,
+    ffi::OsStr,
     fs,
     path::{Path, PathBuf},
 };
@@ -77,15 +79,18 @@ pub fn adopt(search: &Search, shard: &Path, night: &Path) -> Result<(), Campaign
 /// Removes the folders of the searches that no record has, and of the bugs without saved plans.
 pub fn remove_unused(bugs: &Bugs, nights: &Path) {
     let parent = folders::inside(FailingPlans::of(nights).path(), SEARCHES);
+    // For each folder that a record names, true if any such bug is still looked for.
+    let mut recorded = BTreeMap::<&OsStr, bool>::new();
+    for bug in bugs.0.values() {
+        if let Some(search) = &bug.search {
+            *recorded.entry(search.folder.as_ref()).or_default() |= !bug.plans.is_empty();
+        }
+    }
     for entry in parent.into_iter().flat_map(fs::read_dir).flatten().flatten() {
-        let is_in_entry = |search: &Search| entry.file_name() == *search.folder;
-        let owners = || bugs.0.values().filter(|bug| bug.search.as_ref().is_some_and(is_in_entry));
-        // A bug without saved plans is no longer looked for.
-        let is_used = owners().any(|bug| !bug.plans.is_empty());
         // A folder of an earlier release may hold the only copy of a reproducer, so it stays until
         // a bug's record refers to it.
-        let awaits_record = owners().next().is_none() && migrate::has_case(&entry.path());
-        if is_used || awaits_record {
+        let is_used = recorded.get(&*entry.file_name()).copied();
+        if is_used.unwrap_or_else(|| migrate::has_case(&entry.path())) {
             continue;
         }
         if entry.path().join("plan.json").is_file() {

@@ -7,7 +7,7 @@ use super::{
 use crate::{
     ledger::{Record, Role, Step},
     nightly::{
-        records::{results::Results, summarize},
+        records::{results::Results, summarize, summary::tests::results_of},
         steps::recorder,
         views::card::Card,
     },
@@ -249,4 +249,20 @@ mod external_suites {
         assert!(crash.why.as_ref().is_some_and(|why| why.contains("after it was restarted")));
         assert!(crash.example.iter().any(|line| line.contains("store-1 was killed")), "{crash:?}");
     }
+}
+
+#[test]
+fn a_bug_links_only_a_few_of_many_with_a_common_suspect_but_those_of_its_runs() {
+    let run = |number: u32| {
+        let name = format!("symptom-{number}");
+        caused(&name, &name, either([AfterMerge, AfterSnapshot]))
+    };
+    let mut rows: Vec<Record> = (10..24).map(run).collect();
+    rows[0].findings.extend(failed("z").findings);
+    let (_folder, results) = results_of(rows);
+    let bugs = summarize::summary(&results).bugs;
+    let links = |title| &bugs.iter().find(|bug| bug.found.title == title).expect(title).see_also;
+    assert_eq!(bugs.len(), 15);
+    assert_eq!([links("symptom-10").len(), links("symptom-23").len()], [causes::LINKS_MAX; 2]);
+    assert!(links("symptom-10").iter().any(|link| link.title == "z" && link.shares_run));
 }

@@ -6,11 +6,19 @@
 //! An undecided symptom is *settled* once a bug's own plan has shown it with that bug's cause among
 //! its suspects.
 
-use super::{Bug, Bugs, Triaged, plans::TRIGGER_FAULTS_MAX};
+use super::{
+    Bug, Bugs, Triaged,
+    index::{Index, Tag},
+    plans::TRIGGER_FAULTS_MAX,
+};
 use crate::ledger::Found;
 use explain::{Cause, Mechanism, bug::Shrunk};
 use findings::{BugId, Leeway};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// The most links of one record. Many records with a common suspect would all link each other.
+pub(super) const LINKS_MAX: usize = 10;
 
 /// What two causes say about a failure and a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -143,7 +151,10 @@ impl Bug {
     }
 
     fn has_run_with(&self, other: &Self) -> bool {
-        other.identities().any(|identity| self.beside.contains_key(identity))
+        let is_of_other = |identity: &BugId| {
+            other.shown.found.identity == *identity || other.symptoms.contains_key(identity)
+        };
+        self.beside.keys().any(is_of_other)
     }
 
     fn may_be_same(&self, other: &Self) -> bool {
@@ -151,22 +162,38 @@ impl Bug {
             return false;
         };
         let has_like_symptom =
-            self.identities().any(|own| other.identities().any(|theirs| is_like(own, theirs)));
-        overlap(own, others) || (has_like_symptom && !own.excludes(others))
+            || self.identities().any(|own| other.identities().any(|theirs| is_like(own, theirs)));
+        overlap(own, others) || (!own.excludes(others) && has_like_symptom())
     }
 }
 
 impl Bugs {
-    /// Returns the open bugs that showed in one run with a bug, or that may be the same.
-    pub(super) fn see_also(&self, bug: &Bug) -> Vec<SeeAlso> {
+    /// Returns the open bugs that showed in one run with a bug, or else those that may be the same,
+    /// as far as [`LINKS_MAX`] allows. `open` is the index of the open bugs.
+    pub(super) fn see_also(&self, bug: &Bug, open: &Index) -> Vec<SeeAlso> {
         let link = |other: &Bug| SeeAlso {
             key: other.key.clone(),
             title: other.shown.found.title.clone(),
             shares_run: bug.has_run_with(other) && other.has_run_with(bug),
             may_be_same: bug.may_be_same(other),
         };
-        let others = self.0.values().filter(|other| other.key != bug.key && other.is_open());
-        others.map(link).filter(|link| link.shares_run || link.may_be_same).collect()
+        let of_runs = bug.beside.keys().map(Tag::of_identity);
+        let of_symptoms = bug.identities().map(Tag::of_identity);
+        let of_suspects = bug.cause.iter().flat_map(Cause::suspects).map(Tag::Suspect);
+        let tags = of_runs.chain(of_symptoms).chain(of_suspects);
+        let mut seen = BTreeSet::from([&*bug.key]);
+        let keys = tags.flat_map(|tag| open.keys(&tag)).filter(|key| seen.insert(key));
+        let links = keys.filter_map(|key| self.0.get(key)).map(link);
+        let mut links: Vec<_> =
+            links.filter(|link| link.shares_run || link.may_be_same).take(LINKS_MAX).collect();
+        links.sort_by(|one, other| one.key.cmp(&other.key));
+        links
+    }
+
+    /// Returns the first of the indexed records that a failure has the identity or a symptom of.
+    pub fn going_by(&self, found: &Found, index: &Index) -> Option<&Bug> {
+        let keys = index.keys_with_any(&Tag::of_names(found)).into_iter();
+        keys.filter_map(|key| self.0.get(key)).find(|bug| bug.goes_by(found))
     }
 }
 

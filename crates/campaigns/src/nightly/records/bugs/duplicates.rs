@@ -23,40 +23,37 @@ pub struct Duplicate {
 impl Bugs {
     /// Returns the record that has a key, as its own or as that of a duplicate.
     pub fn with_key(&self, key: &str) -> Option<&Bug> {
-        self.0.get(key).or_else(|| self.0.values().find(|bug| bug.duplicates.contains_key(key)))
+        self.0.get(key).or_else(|| self.0.values().find(|bug| bug.has_key(key)))
     }
 
     /// Drops the records that an old file or summary has brought back after they were merged.
     pub fn drop_duplicates(&mut self) {
-        let keys = self.0.values().flat_map(|bug| bug.duplicates.keys());
-        let merged: BTreeSet<String> = keys.cloned().collect();
+        let mut merged = BTreeSet::new();
+        for bug in self.0.values() {
+            merged.extend(bug.duplicates.keys().map(|key| (key.clone(), bug.key.clone())));
+        }
         // Records that name each other come from different caches, and one of them must stay.
-        for key in merged {
-            let has_keeper =
-                self.0.values().any(|bug| bug.key != key && bug.duplicates.contains_key(&key));
-            if has_keeper {
+        for (key, keeper) in merged {
+            if key != keeper && self.0.contains_key(&keeper) {
                 self.0.remove(&key);
             }
         }
     }
 
-    /// Merges two records, and returns the key of the result. The older one is the keeper, because
-    /// its issue may have been discussed; within one night it is the first.
-    pub(super) fn merge(&mut self, first: &str, second: &str) -> Option<String> {
-        let mut keeper = self.0.get(first)?.clone();
-        let mut other = self.0.remove(second)?;
-        self.0.remove(first);
-        if other.first.began < keeper.first.began {
-            std::mem::swap(&mut keeper, &mut other);
-        }
-        keeper.absorb(other);
-        let key = keeper.key.clone();
-        self.0.insert(key.clone(), keeper);
-        Some(key)
+    /// Takes out two records that are one bug, the keeper first. That is the older one, because its
+    /// issue may have been discussed; within one night it is `first`.
+    pub(super) fn take_pair(&mut self, first: &str, second: &str) -> Option<(Bug, Bug)> {
+        let is_second_older = self.0.get(second)?.first.began < self.0.get(first)?.first.began;
+        let (keeper, other) = if is_second_older { (second, first) } else { (first, second) };
+        self.0.remove(keeper).zip(self.0.remove(other))
     }
 }
 
 impl Bug {
+    pub(super) fn has_key(&self, key: &str) -> bool {
+        self.key == key || self.duplicates.contains_key(key)
+    }
+
     /// Returns the archive of its reproducer and that of its last run.
     pub(crate) fn archives(&self) -> Vec<Evidence> {
         let triage = self.reproducer.as_ref().and_then(|reproducer| reproducer.triage.as_ref());
@@ -77,7 +74,7 @@ impl Bug {
         all
     }
 
-    fn absorb(&mut self, mut other: Self) {
+    pub(super) fn absorb(&mut self, mut other: Self) {
         let mut archives = [self.archives(), other.archives()].concat();
         // The runs of two plans cannot be added up, so the proof of a fix follows only one.
         if self.plan().is_none() && other.plan().is_some() {

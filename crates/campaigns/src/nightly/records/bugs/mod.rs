@@ -1,6 +1,6 @@
 //! Tracks bugs across nightly runs, with one stored record for each bug. It does no I/O.
 //!
-//! A nightly run's journal is turned into events (`observation`). `collection` passes each to the
+//! A nightly run's journal is turned into events (`observation`). `counting` passes each to the
 //! record that it belongs to (`owner`), and `record` computes that bug's next state. Reports read
 //! the records through `view`.
 //!
@@ -14,10 +14,12 @@ mod build;
 mod cause_tests;
 mod causes;
 mod collection;
+mod counting;
 mod duplicates;
 #[cfg(test)]
 mod folder_model_tests;
 mod follow_up;
+mod index;
 mod key;
 mod known_builds;
 #[cfg(test)]
@@ -39,6 +41,7 @@ pub use build::TestedBuild;
 pub use causes::SeeAlso;
 pub use collection::Bugs;
 pub use follow_up::{Candidate, CandidateForm, FollowUp, QUIET_DAYS};
+pub use index::Index;
 pub use key::stem;
 pub use known_builds::{KnownBuilds, distinct_builds};
 pub use moment::Moment;

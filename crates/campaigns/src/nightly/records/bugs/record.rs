@@ -22,8 +22,8 @@ use crate::{
     statistics::{Comparison, Runs},
 };
 use explain::{
-    Cause, Trigger,
-    bug::{Diagnosis, Failures, Shrunk},
+    Cause,
+    bug::{Diagnosis, Failures, Passes, Shrunk},
 };
 use findings::BugId;
 use plan::config::ServerSetting;
@@ -246,13 +246,18 @@ impl Bug {
     }
 
     /// Compares its failures with its reproducer, and with the triggers of runs that passed.
-    pub(crate) fn diagnosis(&self, passed: &[&BTreeSet<Trigger>]) -> Diagnosis {
+    pub(crate) fn diagnosis(&self, passed: &Passes) -> Diagnosis {
         let mut failures = self.shown.failures.clone();
         if let Some(lead) = self.last_reproduced().and_then(|own| own.found.as_ref()?.lead.as_ref())
         {
             failures.add(lead);
         }
         Diagnosis::of(failures, passed, self.shrunk())
+    }
+
+    /// Returns the event that its failures share, if the evidence decides that.
+    pub(crate) fn trigger(&self) -> Option<explain::Trigger> {
+        self.diagnosis(&Passes::default()).trigger
     }
 
     /// Returns true if the explanation of a failure blames an event that the reproducer lacks.

@@ -139,8 +139,10 @@ impl Triaged {
     /// Returns the total of the steps on each bug and target, without plans.
     pub fn totals(steps: &[Self]) -> Vec<Self> {
         let mut totals: Vec<Self> = Vec::new();
+        let mut places = BTreeMap::new();
         for step in steps {
-            match totals.iter_mut().find(|total| total.label == step.label) {
+            let place = *places.entry(&step.label).or_insert(totals.len());
+            match totals.get_mut(place) {
                 Some(total) => *total = std::mem::take(total).followed_by(step.without_plan()),
                 None => totals.push(step.without_plan()),
             }

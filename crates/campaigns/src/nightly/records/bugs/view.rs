@@ -2,7 +2,7 @@
 //! Every report is made from these. Pure.
 
 use super::{
-    Bug, Bugs, Moment, OnTarget, QUIET_DAYS, Reproduced, SeeAlso, TestedBuild, Triaged,
+    Bug, Bugs, Index, Moment, OnTarget, QUIET_DAYS, Reproduced, SeeAlso, TestedBuild, Triaged,
     duplicates::Duplicate, on_target::Fixed, record::Evidence,
 };
 use crate::{
@@ -10,7 +10,10 @@ use crate::{
     nightly::settings::{NightSettings, Origin},
     statistics::Runs,
 };
-use explain::{Cause, bug::Diagnosis};
+use explain::{
+    Cause,
+    bug::{Diagnosis, Passes},
+};
 use findings::BugId;
 use serde::{Deserialize, Serialize};
 use std::{
@@ -155,7 +158,10 @@ impl Bugs {
         });
         let left_out = quiet.iter().skip(QUIET_MAX).filter(|bug| bug.is_open()).count();
         quiet.truncate(QUIET_MAX);
-        let view = |bug| BugView { see_also: self.see_also(bug), ..tonight.view(bug) };
+        let open = Index::of(self.0.values().filter(|bug| bug.is_open()));
+        let passes = tonight.passes();
+        let view =
+            |bug| BugView { see_also: self.see_also(bug, &open), ..tonight.view(bug, &passes) };
         let mut all: Vec<_> = news.into_iter().chain(quiet).map(view).collect();
         all.sort_by_key(|view| (view.found.known, view.state, view.found.severity));
         (all, left_out)
@@ -176,14 +182,14 @@ impl BugView {
 }
 
 impl Tonight<'_> {
-    fn view(&self, bug: &Bug) -> BugView {
+    fn view(&self, bug: &Bug, passes: &[(Origin, Passes)]) -> BugView {
         let state = bug.state(self.name);
         let shown = bug.shown.clone();
         let unproven = if state == State::NotSeen { self.unproven(bug) } else { Vec::new() };
         BugView {
             key: bug.key.clone(),
             found: self.best_failure(bug),
-            diagnosis: self.diagnosis(bug),
+            diagnosis: self.diagnosis(bug, passes),
             symptoms: bug.symptoms.clone(),
             beside: bug.beside.clone(),
             cause: bug.cause.clone(),
@@ -228,15 +234,29 @@ impl Tonight<'_> {
         found
     }
 
+    /// Returns the runs that have passed on each target.
+    fn passes(&self) -> Vec<(Origin, Passes)> {
+        let mut by_target = BTreeMap::<&str, Passes>::new();
+        for row in self.rows {
+            if matches!(row.outcome, RunOutcome::Valid | RunOutcome::Known)
+                && let Some(triggers) = &row.triggers
+            {
+                by_target.entry(&row.step.target).or_default().add(triggers);
+            }
+        }
+        let with_origin = |(name, passes)| (Origin::named(self.settings, name), passes);
+        by_target.into_iter().map(with_origin).collect()
+    }
+
     /// Only a night that shows a bug has passing runs to compare with.
-    fn diagnosis(&self, bug: &Bug) -> Diagnosis {
-        let has_passed = |row: &&Record| {
-            matches!(row.outcome, RunOutcome::Valid | RunOutcome::Known)
-                && bug.state(self.name).has_shown()
-                && bug.on(&Origin::named(self.settings, &row.step.target)).is_some()
-        };
-        let passed = self.rows.iter().filter(has_passed).filter_map(|row| row.triggers.as_ref());
-        bug.diagnosis(&passed.collect::<Vec<_>>())
+    fn diagnosis(&self, bug: &Bug, passes: &[(Origin, Passes)]) -> Diagnosis {
+        let mut own = Passes::default();
+        for (target, passes) in passes {
+            if bug.state(self.name).has_shown() && bug.on(target).is_some() {
+                own.merge(passes);
+            }
+        }
+        bug.diagnosis(&own)
     }
 
     fn unproven(&self, bug: &Bug) -> Vec<String> {

@@ -117,6 +117,12 @@ impl BugStore {
     /// Writes the records that have changed. A reproducer replaces its bug's other saved plans.
     pub fn save(&mut self) -> Result<(), CampaignError> {
         let Some(failing) = self.nights.as_deref().map(FailingPlans::of) else { return Ok(()) };
+        let needed = self.bugs.by_plan();
+        let remove_unless_needed = |name: String| {
+            if !needed.contains_key(&*name) {
+                failing.remove(&name);
+            }
+        };
         for (key, bug) in &self.bugs.0 {
             let old = self.stored.0.get(key);
             if old == Some(bug) {
@@ -140,19 +146,11 @@ impl BugStore {
             }
             write_whole(&file, &contents)?;
             let replaced = self.stored.0.insert(key.clone(), bug.clone()).map(|old| old.plans);
-            let is_needed =
-                |name: &String| self.bugs.0.values().any(|bug| bug.plans.contains(name));
-            for name in replaced.into_iter().flatten().filter(|name| !is_needed(name)) {
-                failing.remove(&name);
-            }
+            replaced.into_iter().flatten().for_each(remove_unless_needed);
         }
         // A record that was merged into another leaves its file, which is no longer read.
         let merged = self.stored.0.extract_if(.., |key, _| !self.bugs.0.contains_key(key));
-        for name in merged.flat_map(|(_, old)| old.plans) {
-            if self.bugs.of_plan(&name).next().is_none() {
-                failing.remove(&name);
-            }
-        }
+        merged.flat_map(|(_, old)| old.plans).for_each(remove_unless_needed);
         Ok(())
     }
 }

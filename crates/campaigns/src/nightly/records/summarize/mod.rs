@@ -27,7 +27,7 @@ use crate::{
     CommandEnd,
     ledger::{Record, Role, RunOutcome, Scope, Skip, Skipped, Tally},
 };
-use std::{borrow::Cow, collections::BTreeSet};
+use std::{borrow::Cow, collections::BTreeSet, sync::OnceLock};
 
 /// The number of nights that are compared.
 const TREND_NIGHTS: usize = 14;
@@ -81,6 +81,7 @@ pub fn summary(results: &Results) -> Summary {
         test_history: Some(Earlier::of(&results.past).history),
         has_rounds: !matrix.rounds.is_empty(),
         tally,
+        lookup: OnceLock::new(),
     };
     add_bugs(&mut summary, results);
     add_earlier_nights(&mut summary, &results.past);

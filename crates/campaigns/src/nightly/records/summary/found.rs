@@ -2,7 +2,7 @@
 
 use crate::{
     ledger::{Bug, Found},
-    nightly::records::bugs::Bugs,
+    nightly::records::bugs::{Bugs, Index},
 };
 use serde::{Deserialize, Serialize};
 
@@ -20,9 +20,9 @@ pub struct Group {
 
 /// Dates the bugs of the night of this name, which the records have counted.
 pub fn dated(bugs: &[Bug], records: &Bugs, night: &str) -> Vec<Group> {
-    let tonight: Vec<_> = records.0.values().filter(|bug| bug.shown.last.night == night).collect();
+    let tonight = Index::of(records.0.values().filter(|bug| bug.shown.last.night == night));
     let group = |Bug { found, runs, .. }: Bug| {
-        let record = tonight.iter().find(|record| record.goes_by(&found));
+        let record = records.going_by(&found, &tonight);
         Group { last_seen: record.and_then(|record| record.shown.previous.clone()), found, runs }
     };
     let mut groups: Vec<Group> = bugs.iter().cloned().map(group).collect();

@@ -9,6 +9,7 @@
 
 pub mod found;
 pub mod history;
+pub mod lookup;
 mod migrate;
 pub mod probes;
 pub mod time_spent;
@@ -30,6 +31,7 @@ use found::Group;
 use histories::Shard;
 use history::TestHistory;
 use judge::{RunVerdict, coverage::Sometimes};
+use lookup::Lookup;
 use plan::config::ServerSetting;
 use probes::ProbeCoverage;
 use run_directory::plain_file::{self, VERDICT_BYTES_MAX};
@@ -37,6 +39,7 @@ use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::Path,
+    sync::OnceLock,
 };
 use text::words::counted;
 use time_spent::TimeSpent;
@@ -136,6 +139,9 @@ pub struct Summary {
     /// The result, of which `outcome`, `exit_code` and `findings` are views.
     #[serde(skip)]
     pub tally: Tally,
+    /// It is made when a view first needs it, so `rows`, `bugs` and `triage` must be complete by then.
+    #[serde(skip)]
+    pub lookup: OnceLock<Lookup>,
 }
 
 /// A combination that no run can have.
@@ -323,10 +329,8 @@ impl Summary {
 
     /// Returns the best command that repeats a row's failure, where `night` is the folder of the files.
     pub fn reproducer(&self, row: &Record, night: &Path) -> String {
-        let is_shown_by_row = |bug: &&BugView| {
-            bug.is_open() && bug.state.has_shown() && bug.last_labels.contains(&row.label)
-        };
-        let from_triage = self.bugs.iter().find(is_shown_by_row).and_then(|bug| {
+        let bug = self.lookup().open_bug(&row.label).and_then(|place| self.bugs.get(place));
+        let from_triage = bug.and_then(|bug| {
             bug.triage.as_ref().filter(|triage| triage.night == self.name)?.result.command(night)
         });
         match from_triage {
@@ -336,7 +340,16 @@ impl Summary {
     }
 
     pub fn row(&self, label: &str) -> Option<&Record> {
-        self.rows.iter().find(|row| row.label == label)
+        self.rows.get(self.lookup().row(label)?)
+    }
+
+    /// Returns the total of tonight's triage of the bug with this key.
+    pub fn triage_of(&self, key: &str) -> Option<&Triaged> {
+        self.triage.get(self.lookup().triage(key)?)
+    }
+
+    fn lookup(&self) -> &Lookup {
+        self.lookup.get_or_init(|| Lookup::of(&self.rows, &self.bugs, &self.triage))
     }
 
     /// Returns a run's label for people.
