@@ -186,7 +186,9 @@ fn each_source_of_a_nightly_target_is_applied_or_rejected() {
         ("", "", Some(("JEPSEN_TIKV_TARGET", "attach")), 64, "needs a PD endpoint"),
         ("", "", Some(("JEPSEN_TIKV_TIKV_SERVER", "/bin/true")), 64, "--tikv-server"),
         ("triage = false", "--baseline embedded", None, 64, "only triage uses the baseline"),
-        ("", "--baseline embedded --time-limit 59", None, 64, "a time limit of 60 s"),
+        ("", "--baseline no/such/build", None, 0, "the baseline \"no/such/build\" is left out"),
+        ("", "--baseline v8.5.7", None, 0, "the baseline is not checked"),
+        ("targets = ['embedded --defcet cas-race']", "", None, 64, "--defcet"),
         ("baseline = 'binaries --stress'", "", None, 64, "remove --stress"),
     ] {
         fs::write(place.at("nightly.toml"), format!("{matrix}\n{targets}")).expect("written");

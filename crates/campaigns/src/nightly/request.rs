@@ -10,7 +10,6 @@ use super::{
         NightlyOptions, ParsedSettings, cells, matrix::Matrix, named_files::NamedFiles,
         targets::Targets, unused_flags,
     },
-    triage,
 };
 use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
 use std::collections::BTreeSet;
@@ -71,13 +70,6 @@ fn reject_unused_baseline(options: &NightlyOptions) -> Result<(), CampaignError>
         return Err(CampaignError::Settings(
             "only triage uses the baseline: remove it, or remove triage = false".into(),
         ));
-    }
-    if options.settings.budget.ms < triage::LIMIT_MS_MIN {
-        return Err(CampaignError::Settings(format!(
-            "only triage uses the baseline, and it needs a time limit of {} s or more: raise the \
-             limit, or remove the baseline",
-            triage::LIMIT_MS_MIN / 1_000
-        )));
     }
     unused_flags::reject_in_baseline(baseline)
 }

@@ -24,9 +24,6 @@ use plan::{
 };
 use std::collections::BTreeSet;
 
-/// The shortest limit that repeats the registry's bugs of clients. They say nothing about TiKV.
-const REGISTRY_FROM_MS: u64 = 3_600_000;
-
 /// What the steps of a nightly run follow from.
 pub struct Sources<'a> {
     /// Its settings have the user's whole commands.
@@ -73,7 +70,8 @@ impl Sources<'_> {
         let is_declared = |step: &Step| {
             settings.known_issues.iter().any(|issue| Some(&*issue.name) == step.reproduces())
         };
-        known.retain(|test| is_declared(&test.step) || settings.budget.ms >= REGISTRY_FROM_MS);
+        // The runs of the registry's bugs are among the built-in tests, which a matrix replaces.
+        known.retain(|test| is_declared(&test.step) || settings.sweep == Some(true));
         known.extend(known_bugs::tests(self.bugs, header, self.targets, parsed));
         let (upstream_fixes, known): (Vec<_>, Vec<_>) =
             known.into_iter().partition(|test| matches!(test.step.role, Role::Fix { .. }));

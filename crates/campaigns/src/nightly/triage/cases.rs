@@ -18,9 +18,6 @@ use parking_lot::Mutex;
 use plan::Plan;
 use std::{collections::BTreeMap, path::Path};
 
-/// With a shorter time limit nothing is triaged, because hardly an attempt would fit.
-pub const LIMIT_MS_MIN: u64 = 60_000;
-
 /// Finds cases.
 #[derive(Debug, Default)]
 pub struct Cases {
@@ -37,7 +34,7 @@ impl Cases {
     /// Returns the cases of one bug, the main one first.
     pub fn of_bug(&self, bug: &Bug, results: &Results, targets: &Targets) -> Vec<Case> {
         let header = &results.journal.header;
-        if !bug.is_followed() || header.settings.budget.ms < LIMIT_MS_MIN {
+        if !bug.is_followed() {
             return Vec::new();
         }
         let search = bug.search.as_ref();
