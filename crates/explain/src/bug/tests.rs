@@ -95,7 +95,10 @@ fn a_kill_is_not_blamed_on_recovery_if_its_other_effects_may_be_the_cause() {
 
 #[test]
 fn nothing_is_claimed_without_evidence_or_from_runs_that_disagree() {
-    assert_eq!(Diagnosis::of(Failures::default(), &Passes::default(), None).trigger_sentence(), "unknown");
+    assert_eq!(
+        Diagnosis::of(Failures::default(), &Passes::default(), None).trigger_sentence(),
+        "unknown"
+    );
     let voting = |component| Lead { component: Some(component), ..lead(&[]) };
     let leads = [voting(Component::Raft), voting(Component::LeaseReads)];
     assert_eq!(answer(&leads, None), (None, None));

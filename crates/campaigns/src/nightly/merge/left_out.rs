@@ -39,7 +39,10 @@ fn of(
     matrix.impossible.clear();
     let places = matrix.places();
     all.sort_by_cached_key(|it| {
-        (it.reason.is_impossible(), places.get(&*it.label).copied().filter(|_| !it.reason.is_impossible()))
+        (
+            it.reason.is_impossible(),
+            places.get(&*it.label).copied().filter(|_| !it.reason.is_impossible()),
+        )
     });
     all.retain(|it| counted.insert(it.label.clone()));
     all

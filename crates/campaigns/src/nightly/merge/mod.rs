@@ -254,7 +254,8 @@ fn count_bugs(store: &mut BugStore, shards: &[ShardNight], night: &str) {
         store.bugs.rename_night(earlier, night);
     }
     let mut journals: Vec<&NightJournal> = shards.iter().map(|shard| &shard.journal).collect();
-    let of_runs = |journal: &&NightJournal| Observation::of_runs(&journal.header, &journal.rows, night);
+    let of_runs =
+        |journal: &&NightJournal| Observation::of_runs(&journal.header, &journal.rows, night);
     let mut observations: Vec<Observation> = journals.iter().flat_map(of_runs).collect();
     journals.sort_by_cached_key(|journal| {
         Triaged::totals(&journal.triaged).iter().filter(|total| !total.finished).count()

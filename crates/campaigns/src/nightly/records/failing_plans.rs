@@ -64,11 +64,6 @@ impl FailingPlan {
         label.starts_with(LABEL)
     }
 
-    /// Returns true if the run that failed first ended with an error, and not with a bug.
-    pub fn is_of_error(&self) -> bool {
-        self.name.starts_with(CRASH)
-    }
-
     /// Returns the name under which the run that failed first would keep its plan.
     pub fn first_run(&self) -> &str {
         self.name.strip_prefix(CRASH).unwrap_or(&self.name)
@@ -168,7 +163,8 @@ impl FailingPlans {
             let mut by_hash = self.by_hash.lock();
             let names = by_hash.get_or_insert_with(|| self.read_all()).entry(own.digest());
             let names = names.or_default();
-            if let Some(kept) = names.iter().find(|kept| self.likeness(kept).as_ref() == Some(&own)) {
+            if let Some(kept) = names.iter().find(|kept| self.likeness(kept).as_ref() == Some(&own))
+            {
                 return Ok(kept.clone());
             }
             names.insert(0, name.clone());

@@ -66,7 +66,7 @@ impl Tag {
     /// Any two anomalies of transactions can match, and so can a crash in an episode and elsewhere.
     pub fn of_identity(identity: &BugId) -> Self {
         if identity.has_kind(Kind::Isolation) {
-            return Self::Identity(Kind::Isolation.id().into());
+            return Self::Identity(Kind::Isolation.id());
         }
         Self::Identity(identity.signature().unwrap_or(identity.as_str()).into())
     }
