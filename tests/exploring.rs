@@ -188,7 +188,6 @@ fn each_source_of_a_nightly_target_is_applied_or_rejected() {
         ("triage = false", "--baseline embedded", None, 64, "only triage uses the baseline"),
         ("", "--baseline no/such/build", None, 0, "the baseline \"no/such/build\" is left out"),
         ("", "--baseline v8.5.7", None, 0, "the baseline is not checked"),
-        ("targets = ['embedded --defcet cas-race']", "", None, 64, "--defcet"),
         ("baseline = 'binaries --stress'", "", None, 64, "remove --stress"),
     ] {
         fs::write(place.at("nightly.toml"), format!("{matrix}\n{targets}")).expect("written");
@@ -215,5 +214,8 @@ fn a_dry_run_lists_the_axes_that_vary_and_writes_nothing() {
     fs::write(place.at("nightly.toml"), format!("{settings}\njobs = 2")).expect("written");
     assert!(!place.expect(short, 0).contains("without a run for"));
     assert!(place.expect(&format!("{short} --jobs 1"), 0).contains("without a run for"));
+    fs::write(place.at("nightly.toml"), "targets = ['embedded --defcet a']").expect("written");
+    let output = place.expect("nightly --config nightly.toml --dry-run", 64);
+    assert!(output.contains("unexpected argument '--defcet'"), "{output}");
     assert!(!place.at("nights").exists());
 }

@@ -43,10 +43,10 @@ pub fn for_run(options: &NightlyOptions) -> Result<ParsedSettings, CampaignError
         }
     }
     // The baseline is the build with which triage compares a failure. Parsing a release installs
-    // it, so it is parsed only if it will be used.
-    if options.triage && !options.dry_run {
-        parsed.baseline = options.baseline.as_deref().map(parse_baseline);
-    }
+    // it, so that is parsed only if it will be used.
+    let baseline = options.baseline.as_deref().filter(|_| options.triage);
+    let baseline = baseline.filter(|text| !(options.dry_run && needs_tiup(text)));
+    parsed.baseline = baseline.map(parse_baseline);
     Ok(parsed)
 }
 
@@ -142,7 +142,6 @@ fn parse_baseline(text: &str) -> Result<Config, Rejection> {
     let text = text.trim();
     let path = Path::new(text);
     let first_word = text.split_whitespace().next().unwrap_or_default();
-    let is_release = text.strip_prefix('v').is_some_and(|rest| rest.starts_with(char::is_numeric));
     let target = if TARGET_KINDS.contains(&first_word) {
         words(text)?
     } else if text.starts_with("--client-command") {
@@ -152,7 +151,7 @@ fn parse_baseline(text: &str) -> Result<Config, Rejection> {
     } else if path.is_dir() {
         let program = |name| format!("--{name}={}", path.join(name).display());
         vec!["binaries".into(), program("tikv-server"), program("pd-server")]
-    } else if is_release {
+    } else if is_release(text) {
         vec!["binaries".into(), format!("--version={text}")]
     } else {
         return Err(Rejection::because(
@@ -161,6 +160,17 @@ fn parse_baseline(text: &str) -> Result<Config, Rejection> {
     };
     let flags = [vec!["--nemesis=none".into(), "--target".into()], target].concat();
     Ok(parse_and_draw(&flags, Use::Running)?.plan.config)
+}
+
+fn is_release(text: &str) -> bool {
+    text.strip_prefix('v').is_some_and(|rest| rest.starts_with(char::is_numeric))
+}
+
+/// Returns true if tiup supplies the programs of a baseline.
+fn needs_tiup(baseline: &str) -> bool {
+    let text = baseline.trim();
+    let has_version = text.split_whitespace().any(|word| word.starts_with("--version"));
+    (is_release(text) || has_version) && !Path::new(text).exists()
 }
 
 /// Finds the value that makes a combination impossible, and returns the number of its axis. The

@@ -12,6 +12,9 @@ use std::collections::BTreeSet;
 
 pub fn list(request: &Request<'_>, mut matrix: Matrix) -> Result<CommandEnd, CampaignError> {
     let options = request.options;
+    if options.baseline.is_some() && matches!(request.baseline(), Ok(None)) {
+        text::note("the baseline is not checked, because tiup may have to download it");
+    }
     let header = NightHeader::of_options(options, request.seed);
     let stored = load::with_issues(&options.out, &options.settings.known_issues)?;
     let earlier = Earlier::of(&stored.past);

@@ -11,7 +11,7 @@
 
 use super::{
     NightSettings, ParsedCommand, ParsedSettings,
-    flag_text::label,
+    flag_text::{label, rejected_text},
     matrix::{Cell, Matrix},
     swept, unused_flags,
 };
@@ -21,7 +21,6 @@ use crate::{
     fuzz::Impossible,
     ledger::{Role, Step},
 };
-use plan::config::{hidden_line, line_until_private};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::collections::BTreeMap;
@@ -276,9 +275,7 @@ fn reject_unused_values(
 
 fn unusable_value(flag: &str, value: &str, rejection: &Rejection) -> CampaignError {
     let hint = if value.contains(", ") { "; write a list without spaces" } else { "" };
-    // Without quotes, a command's arguments look like flags of ours, and would not be hidden.
-    let shown =
-        if rejection.has_unexpected_word { line_until_private(value) } else { hidden_line(value) };
+    let shown = rejected_text(value, rejection);
     CampaignError::Settings(format!(
         "the {flag} {shown:?} in the settings cannot be run: {rejection}{hint}"
     ))

@@ -2,7 +2,9 @@
 //! rounds of `fuzz`, on each target of the settings.
 
 use super::{
-    NightSettings, ParsedSettings, TargetPlan, flag_text::flag_names, matrix::Matrix,
+    NightSettings, ParsedSettings, TargetPlan,
+    flag_text::{flag_names, rejected_text},
+    matrix::Matrix,
     night_settings::STANDARD_TEST,
 };
 use crate::{
@@ -14,7 +16,7 @@ use crate::{
 use histories::Shard;
 use plan::{
     Execution, Plan, PlanError, Request,
-    config::{ApiVersion, Config, hidden_line},
+    config::{ApiVersion, Config},
     stress::Stress,
 };
 
@@ -216,7 +218,7 @@ fn target_plan<'a>(
     parsed: &'a ParsedSettings,
 ) -> Result<&'a TargetPlan, CampaignError> {
     parsed.targets[number].without_faults.as_ref().map_err(|rejection| {
-        let target = hidden_line(&settings.targets[number]);
+        let target = rejected_text(&settings.targets[number], rejection);
         CampaignError::Settings(format!("the target {target:?} cannot be run: {rejection}"))
     })
 }

@@ -60,6 +60,10 @@ pub fn reject_in_settings(
 
 /// Names a part of a target that every probe would replace.
 fn chosen_by_probes(target: &str, parsed: &ParsedTarget) -> Option<String> {
+    // A word that is no flag of `test` gets the parser's own message, when the target is planned.
+    if parsed.without_faults.as_ref().is_err_and(|rejection| rejection.has_unexpected_word) {
+        return None;
+    }
     let is_taken = |flag: &str| OF_BUILD.contains(&flag) || OF_PROBES.contains(&flag);
     if let Some(flag) = flag_names(target).into_iter().find(|flag| !is_taken(flag)) {
         return Some(flag);
