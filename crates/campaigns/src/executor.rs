@@ -37,15 +37,24 @@ pub(crate) trait Campaign: Send {
     /// What the campaign needs to interpret a result.
     type Label: Send;
 
-    /// Returns a job's next task, or `None` to end that job once all its tasks are reviewed.
+    /// Returns a job's next task. After `None` the job runs its [errand](Self::errand), or else ends
+    /// once all its tasks are reviewed.
     fn next(
         &mut self,
         job: usize,
         ledger: &Ledger,
     ) -> Result<Option<Task<Self::Label>>, CampaignError>;
 
+    /// Returns other work for a job that has just got no task.
+    fn errand<'e>(&mut self, _job: usize) -> Option<Errand<'e>>
+    where
+        Self: 'e,
+    {
+        None
+    }
+
     /// Returns true if a job may begin its next task while this one is inspected and reviewed.
-    fn overlaps_next(_label: &Self::Label) -> bool {
+    fn overlaps_next(_label: &Self::Label, _attempt: &Attempt) -> bool {
         false
     }
 
@@ -68,6 +77,9 @@ pub(crate) trait Campaign: Send {
         record: Record,
     ) -> Result<Option<Record>, CampaignError>;
 }
+
+/// Work that starts its own clusters and records its own results. It holds up no other job.
+pub(crate) type Errand<'a> = Box<dyn FnOnce() -> Result<(), CampaignError> + 'a>;
 
 /// One run.
 pub(crate) struct Task<L> {
@@ -184,9 +196,16 @@ impl<'a> Executor<'a> {
                 let mut finishing = None;
                 while !self.attempts.are_interrupted() && !has_failed.load(Relaxed) {
                     let Some(task) = next(job)? else {
+                        let errand = lock().0.errand(job);
                         // The result of the last task may call for another.
-                        let Some(last) = finishing.take() else { break };
-                        joined(last)?;
+                        if errand.is_none() && finishing.is_none() {
+                            break;
+                        }
+                        if errand.is_some() {
+                            held.end();
+                        }
+                        finishing.take().map_or(Ok(()), joined)?;
+                        errand.map_or(Ok(()), |errand| errand())?;
                         continue;
                     };
                     task.work.plan().into_iter().for_each(run::interrupt::protect_cluster_of);
@@ -199,7 +218,7 @@ impl<'a> Executor<'a> {
                     if starts_cluster {
                         held.end();
                     }
-                    if C::overlaps_next(&task.label) && !starts_cluster {
+                    if C::overlaps_next(&task.label, &result.attempt) && !starts_cluster {
                         finishing = Some(scope.spawn(|| finish(task, result).inspect_err(fail)));
                     } else {
                         finish(task, result)?;

@@ -12,6 +12,9 @@ pub struct Execution {
     pub fail_fast: bool,
     /// True if a known bug counts as one, because the run is meant to repeat it.
     pub stops_at_known: bool,
+    /// True to end the run once a server has crashed, even of a known bug. It is meant to repeat
+    /// another failure, and a new cluster is then more likely to show that.
+    pub stops_at_crash: bool,
     /// True to skip the comparison of replicas, the audit and the waits for background work, because
     /// the run is meant to repeat a failure that they cannot show.
     pub is_brief: bool,

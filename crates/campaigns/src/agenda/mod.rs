@@ -260,9 +260,10 @@ impl Agenda {
         self.usage.end(ended, account);
     }
 
-    /// Notes that all jobs have stopped their clusters.
-    pub fn forget_clusters(&mut self) {
-        self.clusters.clear();
+    /// Notes that a job stops its cluster, and makes a step on the question that was just chosen.
+    pub fn begin_question(&mut self, job: usize, now_ms: u64, question: &Candidate) {
+        self.clusters.remove(&job);
+        self.usage.begin_question(job, now_ms.saturating_add(question.step_ms));
     }
 
     /// Returns every test that has not begun. Random plans only fill spare time, so they are omitted.

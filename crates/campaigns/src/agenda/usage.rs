@@ -51,6 +51,8 @@ pub(super) struct Running {
 pub(super) struct Usage {
     ended: Vec<Ended>,
     running: Vec<Running>,
+    /// When each job that works on a question of triage is expected to be free.
+    questions_until_ms: BTreeMap<usize, u64>,
     charged_ms: BTreeMap<Account, u64>,
     /// The number of errors since the last verdict, by target.
     errors: BTreeMap<String, usize>,
@@ -88,8 +90,13 @@ impl Usage {
         self.running.push(running);
     }
 
-    /// Notes that a job wants more work. Its last round may still be checked.
+    pub fn begin_question(&mut self, job: usize, until_ms: u64) {
+        self.questions_until_ms.insert(job, until_ms);
+    }
+
+    /// Notes that a job wants more work. Its last test may still be checked.
     pub fn free(&mut self, job: usize, now_ms: u64) {
+        self.questions_until_ms.remove(&job);
         for running in self.running.iter_mut().filter(|running| running.job == job) {
             running.until_ms = running.until_ms.min(now_ms);
         }
@@ -172,8 +179,10 @@ impl Usage {
 
     /// `clock_ms` is the wall-clock time until the limit.
     pub fn time_left(&self, now_ms: u64, clock_ms: u64, jobs: usize) -> TimeLeft {
-        let claim_ms = |running: &Running| running.until_ms.saturating_sub(now_ms).min(clock_ms);
-        let claimed_ms: u64 = self.running.iter().map(claim_ms).sum();
+        let of_tests = self.running.iter().map(|running| running.until_ms);
+        let ends_ms = of_tests.chain(self.questions_until_ms.values().copied());
+        let claimed_ms: u64 =
+            ends_ms.map(|end_ms| end_ms.saturating_sub(now_ms).min(clock_ms)).sum();
         let free_ms = clock_ms.saturating_mul(jobs as u64).saturating_sub(claimed_ms);
         TimeLeft { clock_ms, free_ms }
     }

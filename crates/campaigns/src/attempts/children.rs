@@ -73,12 +73,15 @@ pub(crate) struct Children {
     /// The name of a child in process listings.
     name: String,
     interrupt: Interrupt,
+    /// False if they run a baseline, whose programs are no part of the tested build.
+    pub(super) run_tested_build: bool,
 }
 
 impl Children {
     /// Children that are asked to end when we are.
     pub fn new(interrupt: Interrupt) -> Self {
-        Self { name: own_program::installed_path().display().to_string(), interrupt }
+        let name = own_program::installed_path().display().to_string();
+        Self { name, interrupt, run_tested_build: true }
     }
 
     /// Returns true if this program was asked to end.
@@ -132,7 +135,7 @@ impl Children {
         let _ = std::fs::remove_file(output);
         let said = File::create_new(output)?;
         let mut command = own_program::command();
-        programs::pass_on(&mut command)?;
+        programs::pass_on(&mut command, self.run_tested_build)?;
         targets::servers::core_share::pass_on(&mut command);
         without_settings(&mut command)
             .arg("internal-exec")

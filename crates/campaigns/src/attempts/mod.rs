@@ -90,6 +90,11 @@ impl Attempts {
         self.interrupt.urgency() != Urgency::None
     }
 
+    /// Keeps the programs that later attempts start out of the tested build.
+    pub(crate) fn leave_tested_build(&mut self) {
+        self.children.run_tested_build = false;
+    }
+
     pub(crate) fn interrupt(&self) -> &Interrupt {
         &self.interrupt
     }

@@ -144,6 +144,16 @@ impl Sought {
         alike.any(|finding| !has_other_trigger(finding, run, self.focus.trigger))
     }
 
+    /// Returns true if an attempt ended early without this failure, and nothing but known bugs
+    /// failed it, among them a crash.
+    pub fn was_prevented_by_known_crash(&self, attempt: &Attempt) -> bool {
+        let Ok(run) = &attempt.judged else { return false };
+        run.workload.ended_early.is_some()
+            && run.findings.iter().any(|finding| finding.kind == Kind::Crash)
+            && !run.findings.iter().any(Finding::is_new_failure)
+            && !self.is_shown_by(attempt)
+    }
+
     /// Returns `Invalid` if an attempt reproduced the failure, and `Valid` if it ran to its end
     /// without it. One that failed otherwise may have stopped too early, so it is `Unknown`.
     pub fn answer(&self, attempt: &Attempt) -> Validity {

@@ -48,7 +48,7 @@ pub fn run(options: &NightlyOptions, parsed: &ParsedSettings) -> Result<CommandE
     // Run the tests and triage until the time is used up, or a signal arrives.
     let steps = Steps::new(&results, &request.targets, attempts.children(), &options.runs_dir);
     let results = Arc::new(Mutex::new(results));
-    Night::new(&steps, &results, agenda, triage).run(&attempts)?;
+    Night::new(&steps, &results, agenda, triage.as_ref()).run(&attempts)?;
 
     // After an interrupt the journal stays open, so that the night can be resumed.
     let mut results = results.lock();
@@ -117,15 +117,11 @@ fn plan_tests(
 /// Sets up triage with the baseline, a build thought to be good on which reproducers also run. An
 /// unusable baseline is left out, with a warning now and a note in the summary.
 fn prepare_triage(request: &Request<'_>, results: &mut Results) -> Triage {
-    let mut triage = Triage::new(&results.folder);
-    if let Some(baseline) = &request.options.baseline
-        && let Some(parsed) = &request.parsed.baseline
-        && let Err(sentence) = triage.set_baseline(baseline, parsed)
-    {
-        text::note(format_args!("warning: {sentence}"));
+    let baseline = request.baseline().unwrap_or_else(|sentence| {
         results.notes.push(sentence);
-    }
-    triage
+        None
+    });
+    Triage::new(&results.folder, baseline)
 }
 
 /// Closes the journal of a nightly run that was not interrupted.

@@ -10,6 +10,7 @@ use super::{
         NightlyOptions, ParsedSettings, cells, matrix::Matrix, named_files::NamedFiles,
         targets::Targets, unused_flags,
     },
+    triage::Baseline,
 };
 use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
 use std::collections::BTreeSet;
@@ -47,6 +48,14 @@ impl<'a> Request<'a> {
         let mut header = stored.clone();
         header.settings = stored.settings.replaced_except_sweep(&self.options.settings);
         header
+    }
+
+    /// Returns the baseline, if one was given and parsed. An unusable one gets a warning, which is
+    /// also the error.
+    pub fn baseline(&self) -> Result<Option<Baseline>, String> {
+        let given = self.options.baseline.as_ref().zip(self.parsed.baseline.as_ref());
+        let baseline = given.map(|(text, parsed)| Baseline::of(text, parsed)).transpose();
+        baseline.inspect_err(|sentence| text::note(format_args!("warning: {sentence}")))
     }
 
     /// Returns the builds that tonight's tests would have.

@@ -108,6 +108,15 @@ impl Runner {
         })
     }
 
+    /// Runs all later plans on a baseline. Nothing that happens there says anything about the tested
+    /// build.
+    pub(crate) fn use_baseline(&mut self, baseline: Config) {
+        self.held.end();
+        self.attempts.leave_tested_build();
+        self.build = Some(baseline);
+        self.observer = None;
+    }
+
     fn stop(&self) -> Option<Stop> {
         let stop = if self.deadline.has_passed() { Stop::TimeIsOver } else { Stop::Interrupted };
         self.attempts.are_interrupted().then_some(stop)

@@ -162,6 +162,12 @@ async fn end(
             session.lines(began);
             Ok(Ending::Early(EarlyEnd::BrokenPromise))
         }
+        () = session.crash(), if session.stage.plan.execution.stops_at_crash => {
+            session.has_failed.store(true, Ordering::Relaxed);
+            observers.hurry();
+            announce("a server has crashed");
+            Ok(Ending::Early(EarlyEnd::BrokenPromise))
+        }
         store = session.hung_store() => {
             observers.hurry();
             announce(&format!("the lock manager of store-{store} has hung"));

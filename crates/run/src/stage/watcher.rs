@@ -82,6 +82,14 @@ impl Session<'_> {
         self.note_ended();
     }
 
+    /// Waits until a server [has crashed](Self::has_crashed_server), and records it.
+    pub async fn crash(&self) {
+        while !self.has_crashed_server() {
+            tokio::time::sleep(LOOK_EVERY).await;
+        }
+        self.note_ended();
+    }
+
     /// Records and prints the processes that ended though nobody here killed them.
     pub fn note_ended(&self) {
         for ended in self.stage.cluster.newly_ended() {

@@ -1,6 +1,9 @@
 use super::*;
+use evidence::records::ending::EndedEarly;
+use histories::fault::field::EarlyEnd;
 use plan::config::Config;
 use run_directory::RunDirectory;
+use std::time::Duration;
 
 pub fn found(kind: Kind, check: &str, detail: &str) -> Finding {
     let mut it = Finding::new(kind, "", "").distinguished_by(detail);
@@ -141,5 +144,26 @@ fn a_small_run_is_a_pass_only_if_its_clients_were_served_and_its_faults_took_eff
         let run = small.judged.as_mut().expect("a verdict");
         run.workload.operations.entry("txn".into()).or_default().ok = successes;
         assert_eq!(sought.answer(&small), expected, "{check}, {successes}");
+    }
+}
+
+#[test]
+fn only_an_early_end_at_the_crash_of_another_known_bug_prevents_a_failure() {
+    let stale = found(Kind::OldValue, judge::OPERATIONS, "a");
+    let crash = found(Kind::Crash, "", "b");
+    let known_crash = known(&crash, "bug");
+    let ended_early = Some(EndedEarly::now(Duration::ZERO, Some(9), EarlyEnd::BrokenPromise));
+    for (first, findings, ended_early, is_prevented) in [
+        (&stale, vec![known_crash.clone()], ended_early, true),
+        (&stale, vec![known_crash.clone()], None, false),
+        (&stale, vec![known_crash.clone(), stale.clone()], ended_early, false),
+        (&stale, vec![crash], ended_early, false),
+        (&stale, Vec::new(), ended_early, false),
+        (&known_crash, vec![known_crash.clone()], ended_early, false),
+    ] {
+        let sought = Sought::of(&run_with(std::slice::from_ref(first))).expect("a failure");
+        let mut later = attempt(&findings);
+        later.judged.as_mut().expect("a verdict").workload.ended_early = ended_early;
+        assert_eq!(sought.was_prevented_by_known_crash(&later), is_prevented, "{findings:?}");
     }
 }

@@ -110,12 +110,13 @@ impl World {
         let mut now_ms = 0;
         loop {
             let open = self.bugs.iter().filter_map(|bug| bug.question(rounds)).collect();
-            let (open, candidates) = questions::candidates(open, &steps, agenda.left_ms(now_ms));
+            let (open, candidates) =
+                questions::candidates(open, &steps, &[], agenda.left_ms(now_ms));
             let (work, took_ms) = match agenda.choose(0, now_ms, &candidates).expect("planned") {
                 None => break,
                 Some(Next::Question(index)) => {
                     let step = self.advance(&open[index]);
-                    agenda.forget_clusters();
+                    agenda.begin_question(0, now_ms, &candidates[index]);
                     steps.push(step.clone());
                     (Work::Question(step.bug, step.kind), step.took_ms)
                 }
@@ -138,13 +139,7 @@ impl World {
     fn advance(&mut self, question: &Question) -> MadeStep {
         let bug = self.bugs.iter_mut().find(|bug| bug.name == question.bug).expect("its bug");
         bug.make_step();
-        MadeStep {
-            bug: bug.name.clone(),
-            target: 0,
-            kind: question.kind,
-            purpose: questions::purpose_of(question),
-            took_ms: bug.step_s * 1_000,
-        }
+        questions::expected_step(question)
     }
 
     fn run(&self, test: &Test, rounds: usize) -> Ended {
@@ -250,6 +245,31 @@ fn a_new_bug_comes_before_more_work_on_an_old_one() {
     assert_eq!(basic.len(), 3 + 6);
     assert!(old.iter().all(|start_s| !(shown_s..answered_s).contains(start_s)), "{old:?}");
     assert!(old.last() > Some(&answered_s), "the old one goes on afterwards");
+}
+
+#[test]
+fn a_second_job_takes_another_bug_or_else_a_test() {
+    let Nightly { header, matrix, .. } = &Nightly::new(30, 1);
+    let question = |name, kind| Question {
+        kind,
+        ..new_bug(name, 0, 20, [2; 3]).question(0).expect("a question")
+    };
+    let running = question("a", Recurs);
+    for (other, expected) in [
+        (question("b", InBaseline), Some("b")),
+        (question("a", InBaseline), None),
+        (question("b", CanBeSmaller), None),
+    ] {
+        let mut agenda = agenda((header, &[]), matrix, (&[], Path::new("none")), on_binaries);
+        agenda.set_jobs(2);
+        let open = vec![running.clone(), other];
+        let (open, candidates) = questions::candidates(open, &[], &[&running], agenda.left_ms(0));
+        let bug = match agenda.choose(1, 0, &candidates).expect("planned").expect("work") {
+            Next::Question(index) => Some(&*open[index].bug),
+            Next::Test(_) => None,
+        };
+        assert_eq!(bug, expected);
+    }
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //!
 //! The self-test comes first, because a tester that detects no defect must call no run valid. A
 //! failure does not end the loop. Each step is recorded as it ends, so an interrupted run can be
-//! resumed. Triage runs alone: the jobs end their tests and stop their clusters before it begins.
+//! resumed. A step of triage takes one job, while the others go on with tests or with other bugs.
 //!
 //! A *row* is the stored result of one step, such as a test or the self-test. The *agenda* chooses
 //! the most valuable work that fits. A *job* is one parallel worker. *Triage* answers *questions*
@@ -13,8 +13,8 @@ use crate::{
     CampaignError,
     agenda::{Agenda, Candidate, Next, Test},
     attempts::{Attempt, Attempts, RunResult},
-    executor::{Campaign, Executor, Task},
-    ledger::{Ledger, Record},
+    executor::{Campaign, Errand, Executor, Task},
+    ledger::{Ledger, Record, Role},
     nightly::{
         records::{nights::earlier::Earlier, results::Results},
         steps::{Due, Steps, recorder, self_test_try::SelfTest},
@@ -22,13 +22,18 @@ use crate::{
         views::table,
     },
 };
+use checker::Validity;
 use findings::Finding;
 use parking_lot::Mutex;
 use std::{
+    collections::BTreeMap,
     sync::Arc,
     time::{Duration, Instant},
 };
-use text::progress::Progress;
+use text::{progress::Progress, words::wrapped};
+
+/// The columns of a step's line that have its outcome and its time.
+const LEAD_COLUMNS: usize = 16;
 
 /// A nightly run in progress.
 pub struct Night<'a> {
@@ -37,9 +42,9 @@ pub struct Night<'a> {
     results: &'a Arc<Mutex<Results>>,
     agenda: Agenda,
     /// `None` if the settings switch it off.
-    triage: Option<Triage>,
-    /// True once a job has found a question more valuable than any test, until triage has begun.
-    is_triage_due: bool,
+    triage: Option<&'a Triage>,
+    /// The question on which each job is making a step, if any.
+    questions: BTreeMap<usize, Question>,
     /// The time that the nightly run had used before it was resumed. Zero for a new one.
     used_before_resume: Duration,
     /// When this process started or resumed the nightly run.
@@ -63,7 +68,7 @@ impl<'a> Night<'a> {
         steps: &'a Steps<'a>,
         results: &'a Arc<Mutex<Results>>,
         agenda: Agenda,
-        triage: Option<Triage>,
+        triage: Option<&'a Triage>,
     ) -> Self {
         let so_far = results.lock();
         Self {
@@ -71,7 +76,7 @@ impl<'a> Night<'a> {
             results,
             agenda,
             triage,
-            is_triage_due: false,
+            questions: BTreeMap::new(),
             used_before_resume: Duration::from_millis(so_far.journal.clock_ms()),
             resumed: Instant::now(),
             is_self_testing: true,
@@ -97,16 +102,12 @@ impl<'a> Night<'a> {
         let alone = Executor { jobs: 1, policy: steps.header.policy(), ..Executor::new(attempts) };
         alone.run_inspecting(self, ledger, inspect)?;
         self.is_self_testing = false;
-        let executor = Executor { jobs: self.agenda.jobs(), ..alone };
-        while self.triage_until_test()? {
-            executor.run_inspecting(self, ledger, inspect)?;
-            self.agenda.forget_clusters();
-        }
+        Executor { jobs: self.agenda.jobs(), ..alone }.run_inspecting(self, ledger, inspect)?;
         if steps.children.are_interrupted() {
             return Ok(());
         }
         results.lock().skipped.extend(self.agenda.left_out());
-        self.triage.as_ref().map_or(Ok(()), |triage| triage.finish(steps.targets, results))
+        self.triage.map_or(Ok(()), |triage| triage.finish(steps.targets, results))
     }
 
     /// Skips the self-test of a new nightly run if this binary passed it in an earlier one, and
@@ -126,41 +127,14 @@ impl<'a> Night<'a> {
         Ok(())
     }
 
-    /// Works on questions while they are worth more than any test. Returns true if a test is next,
-    /// and false if nothing is left or after an interrupt.
-    fn triage_until_test(&mut self) -> Result<bool, CampaignError> {
-        self.is_triage_due = false;
-        while !self.steps.children.are_interrupted() {
-            let (open, candidates) = self.open_questions();
-            match self.agenda.choose(0, self.now_ms(), &candidates)? {
-                Some(Next::Question(index)) => self.advance(&open[index])?,
-                Some(Next::Test(_)) => return Ok(true),
-                None => break,
-            }
-        }
-        Ok(false)
-    }
-
     fn open_questions(&self) -> (Vec<Question>, Vec<Candidate>) {
         let results = self.results.lock();
-        let open = self.triage.as_ref();
-        let open =
-            open.map_or_default(|triage| triage.open_questions(&results, self.steps.targets));
+        let open = self
+            .triage
+            .map_or_default(|triage| triage.open_questions(&results, self.steps.targets));
+        let running: Vec<&Question> = self.questions.values().collect();
         let left_ms = self.agenda.left_ms(self.now_ms());
-        questions::candidates(open, &questions::made_steps(&results), left_ms)
-    }
-
-    /// Makes one step on a question.
-    fn advance(&self, question: &Question) -> Result<(), CampaignError> {
-        let Some(triage) = &self.triage else { return Ok(()) };
-        self.show_step(&format!("triage of {}", question.title));
-        let clock = Duration::from_millis(self.now_ms());
-        let left = self.limit().saturating_sub(self.used());
-        let step = || triage.advance(question, left, clock, self.steps.targets, self.results);
-        if let Some(line) = self.steps.apart(step)? {
-            self.progress.line(&line);
-        }
-        Ok(())
+        questions::candidates(open, &questions::made_steps(&results), &running, left_ms)
     }
 
     /// Returns the next step for a job: the self-test or a test. Returns `None` if it is triage.
@@ -169,15 +143,14 @@ impl<'a> Night<'a> {
             let next_try = SelfTest::next(&self.steps.header, &self.results.lock().journal.rows);
             return Ok(next_try.map(Due::SelfTest));
         }
-        if self.is_triage_due {
-            return Ok(None);
-        }
-        let (_, candidates) = self.open_questions();
+        self.questions.remove(&job);
+        let (mut open, candidates) = self.open_questions();
         let now_ms = self.now_ms();
         let test = match self.agenda.choose(job, now_ms, &candidates)? {
             Some(Next::Test(chosen)) => self.agenda.begin(job, now_ms, &chosen),
-            Some(Next::Question(_)) => {
-                self.is_triage_due = true;
+            Some(Next::Question(index)) => {
+                self.agenda.begin_question(job, now_ms, &candidates[index]);
+                self.questions.insert(job, open.swap_remove(index));
                 None
             }
             None => None,
@@ -243,10 +216,39 @@ impl Campaign for Night<'_> {
         Ok(Some(Task { label: Begun { due, began, first_row, row: None }, work, folder, time_max }))
     }
 
-    /// The next run may start while a round is checked again. Rounds share a long-lived cluster,
-    /// which would otherwise be idle.
-    fn overlaps_next(begun: &Begun) -> bool {
-        begun.first_row.step.is_round()
+    /// Makes one step on the job's question.
+    fn errand<'e>(&mut self, job: usize) -> Option<Errand<'e>>
+    where
+        Self: 'e,
+    {
+        let question = self.questions.get(&job)?.clone();
+        let triage = self.triage?;
+        let Self { steps, results, .. } = *self;
+        let progress = self.progress.clone();
+        self.show_step(&format!("triage of {}", question.title));
+        let clock = Duration::from_millis(self.now_ms());
+        let left = self.limit().saturating_sub(self.used());
+        let chosen = Instant::now();
+        Some(Box::new(move || {
+            // The job has first stopped its cluster, and waited for the check of its last test.
+            let delay = chosen.elapsed();
+            let left = left.saturating_sub(delay);
+            let line = triage.advance(&question, left, clock + delay, steps.targets, results)?;
+            for row in line.iter().flat_map(|line| rows_of(line, report::Form::of_stdout().width)) {
+                progress.line(&row);
+            }
+            Ok(())
+        }))
+    }
+
+    /// The next run may start while a round is checked again, because their cluster would otherwise
+    /// be idle. So it may after a probe has passed: a new cluster mostly waits for timers, and a pass
+    /// hardly changes what runs next. The check of the standard test is long enough to starve it.
+    fn overlaps_next(Begun { due, .. }: &Begun, attempt: &Attempt) -> bool {
+        let Some(Test { step, cell }) = due.test() else { return false };
+        let is_probe = matches!(step.role, Role::Probe { .. } | Role::Random);
+        let has_passed = attempt.validity() == Validity::Valid;
+        step.is_round() || (is_probe && has_passed && cell.plan.config.target.is_ours())
     }
 
     fn plan_of(begun: &Begun) -> Option<&plan::Plan> {
@@ -289,7 +291,8 @@ impl Begun {
         };
         let row = steps.row((&self.due, &self.first_row), result, record.clone(), &on_failure)?;
         // The second check counts towards the step's time only if it delays the job's next run.
-        let took = if Night::overlaps_next(self) { ran } else { self.began.elapsed() };
+        let took =
+            if Night::overlaps_next(self, &result.attempt) { ran } else { self.began.elapsed() };
         self.row = row.map(|row| Record { seconds: took.as_secs_f64(), ..row });
         Ok(())
     }
@@ -299,5 +302,28 @@ impl Begun {
 fn heal_cluster_of(due: &Due) {
     if let Some(test) = due.test() {
         text::complain(targets::undo::heal::on_cluster_of(&test.cell.plan.config.target));
+    }
+}
+
+/// Breaks the line about a step, so that its words stay to the right of its time.
+fn rows_of(line: &str, columns: usize) -> Vec<String> {
+    let Some((lead, words)) = line.split_at_checked(LEAD_COLUMNS) else { return vec![line.into()] };
+    let leads = std::iter::once(lead).chain(std::iter::repeat(""));
+    let rows = leads.zip(wrapped(words, columns.saturating_sub(LEAD_COLUMNS)));
+    rows.map(|(lead, words)| format!("{lead:LEAD_COLUMNS$}{words}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::nightly::views::triage_lines;
+
+    #[test]
+    fn a_long_line_of_triage_goes_on_below_its_words() {
+        let line = triage_lines::of_needless_step("lost-writes-a4f80359");
+        assert_eq!(rows_of(&line, 100), [line.as_str()]);
+        let rows = rows_of(&line, 60);
+        assert!(rows.len() == 2 && rows.iter().all(|row| row.len() <= 60), "{rows:?}");
+        assert_eq!(rows[1].find(|letter| letter != ' '), line.find("lost-writes"));
     }
 }

@@ -55,18 +55,23 @@ pub fn made_steps(results: &Results) -> Vec<MadeStep> {
 /// Returns the questions that need not wait for another, and a candidate for each.
 ///
 /// In a queue, the question leads that would be answered with the least time in all. So one is
-/// finished before the next begins, unless it takes longer than expected.
+/// finished before the next begins, unless it takes longer than expected. Other jobs are making a
+/// step on each of the `running` questions, and a bug gets one step at a time.
 pub fn candidates(
     mut open: Vec<Question>,
-    steps: &[MadeStep],
+    made: &[MadeStep],
+    running: &[&Question],
     left_ms: u64,
 ) -> (Vec<Question>, Vec<Candidate>) {
+    let expected = running.iter().copied().map(expected_step);
+    let steps: &[MadeStep] = &made.iter().cloned().chain(expected).collect::<Vec<_>>();
     let holds_up_others = |question: &&Question| {
         let fits = milliseconds(question.step_seconds) <= left_ms;
         let is_urgent = is_basic(question.kind) && !question.is_declared;
         is_urgent && fits && own_ms(question, steps) < PATIENCE_MS
     };
     let ahead: Vec<Purpose> = open.iter().filter(holds_up_others).map(purpose_of).collect();
+    open.retain(|question| running.iter().all(|other| other.bug != question.bug));
     open.retain(|question| match purpose_of(question) {
         Purpose::Shrinking => ahead.is_empty(),
         Purpose::OldBug => needs_verdict(question, steps) || !ahead.contains(&Purpose::NewBug),
@@ -78,6 +83,17 @@ pub fn candidates(
     });
     let candidates = open.iter().map(|question| candidate(question, steps)).collect();
     (open, candidates)
+}
+
+/// Returns the next step on a question, as if it had taken its expected time.
+pub fn expected_step(question: &Question) -> MadeStep {
+    MadeStep {
+        bug: question.bug.clone(),
+        target: question.target.number,
+        kind: question.kind,
+        purpose: purpose_of(question),
+        took_ms: milliseconds(question.step_seconds),
+    }
 }
 
 fn candidate(question: &Question, steps: &[MadeStep]) -> Candidate {
@@ -96,7 +112,7 @@ fn candidate(question: &Question, steps: &[MadeStep]) -> Candidate {
     candidate
 }
 
-pub fn purpose_of(question: &Question) -> Purpose {
+fn purpose_of(question: &Question) -> Purpose {
     purpose(question.kind, question.is_new_bug, question.is_declared)
 }
 

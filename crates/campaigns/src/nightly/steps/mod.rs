@@ -34,13 +34,11 @@ use evidence::Evidence;
 use issues::Issues;
 use judge::{Verdict, coverage::Sometimes};
 use leftovers::Salvage;
-use parking_lot::Mutex;
 use plan::{Plan, config::TargetConfig};
 use run_directory::{RunDirectory, plain_file};
 use second_check::SecondCheck;
 use self_test_try::SelfTest;
 use std::{
-    collections::BTreeSet,
     io::{BufRead, BufReader},
     path::{Path, PathBuf},
     time::Duration,
@@ -73,8 +71,6 @@ pub struct Steps<'a> {
     runs_dir: PathBuf,
     /// What the self-test shows if it passes.
     pub self_tested: Option<SelfTested>,
-    /// The paths of the programs that only the wrapper scripts of the baseline have started.
-    untested: Mutex<BTreeSet<String>>,
 }
 
 /// A step before it runs.
@@ -111,7 +107,6 @@ impl<'a> Steps<'a> {
             known: Issues::of(&header.settings, results.nights()).with_bugs(&results.store.bugs),
             runs_dir: runs_dir.to_owned(),
             self_tested: SelfTested::of_this_binary(header.settings.self_test_extent()),
-            untested: Mutex::default(),
             header,
         }
     }
@@ -231,22 +226,12 @@ impl<'a> Steps<'a> {
         Ok(Some(row))
     }
 
-    /// Does work that is no test, so that the programs which it starts do not count as tested.
-    pub fn apart<T>(&self, work: impl FnOnce() -> T) -> T {
-        let paths = || Build::all_wrapped().into_iter().map(|it| it.of).collect::<BTreeSet<_>>();
-        let (before, result) = (paths(), work());
-        self.untested.lock().extend(&paths() - &before);
-        result
-    }
-
     /// Returns the builds that only a run reveals: those behind wrappers, and a playground's.
     fn seen_builds(&self, test: &Test, first: &Record, judged: Option<&Verdict>) -> Vec<Build> {
         let has =
             |is_meant: fn(Program) -> bool| first.builds.iter().any(|it| is_meant(it.program));
         let mut all =
             if has(|it| it != Program::Tester) { Build::all_wrapped() } else { Vec::new() };
-        let untested = self.untested.lock();
-        all.retain(|it| !untested.contains(&it.of));
         all.retain(|it| {
             it.sha256.is_empty() || first.builds.iter().all(|own| own.sha256 != it.sha256)
         });

@@ -2,11 +2,12 @@
 //! the place of tonight's, and when passes there do not make a bug a regression.
 
 use crate::{
+    Rejection,
     ledger::{Build, Program},
-    nightly::records::bugs::OnBaseline,
+    nightly::{records::bugs::OnBaseline, settings},
     statistics::Comparison,
 };
-use plan::config::Config;
+use plan::config::{Config, hidden_line};
 
 /// The beginnings of the panics that Rust has in every profile.
 const IN_EVERY_PROFILE: [&str; 4] = [
@@ -15,6 +16,28 @@ const IN_EVERY_PROFILE: [&str; 4] = [
     "index out of bounds",
     "internal error: entered unreachable code",
 ];
+
+/// The user's baseline.
+#[derive(Debug)]
+pub struct Baseline {
+    pub(super) config: Config,
+    /// Its programs, before any run.
+    pub(super) untried: OnBaseline,
+}
+
+impl Baseline {
+    /// Checks its programs. The error says why it is left out.
+    pub fn of(text: &str, parsed: &Result<Config, Rejection>) -> Result<Self, String> {
+        let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
+        let config = settings::baseline::checked(parsed).map_err(unusable)?;
+        let untried = OnBaseline {
+            builds: settings::baseline::programs(&config).collect(),
+            defects: config.cluster.defects_shown(),
+            ..OnBaseline::default()
+        };
+        Ok(Self { config, untried })
+    }
+}
 
 /// Returns tonight's build with the baseline's servers, or with its client program. `None` if it
 /// has only a client program, and tonight's build has none.

@@ -21,6 +21,7 @@ mod step;
 mod tests;
 
 pub use super::records::bugs::QuestionKind;
+pub use baseline::Baseline;
 pub use case::{Case, Open, Work};
 pub use question::Question;
 
@@ -30,7 +31,7 @@ use super::{
         folders,
         results::Results,
     },
-    settings::{self, targets::Targets},
+    settings::targets::Targets,
     steps::recorder,
     views::triage_lines,
 };
@@ -41,7 +42,6 @@ use crate::{
 };
 use cases::Cases;
 use parking_lot::Mutex;
-use plan::config::{Config, hidden_line};
 use std::{
     collections::BTreeSet,
     fs::{self, File},
@@ -61,34 +61,9 @@ pub struct Triage {
     cases: Cases,
 }
 
-/// A build that is thought to be good.
-#[derive(Debug)]
-struct Baseline {
-    config: Config,
-    /// Its programs, before any run.
-    untried: OnBaseline,
-}
-
 impl Triage {
-    pub fn new(night: &Path) -> Self {
-        Self { night: night.to_owned(), baseline: None, cases: Cases::default() }
-    }
-
-    /// Takes the user's baseline. The error says why it is left out.
-    pub fn set_baseline(
-        &mut self,
-        text: &str,
-        parsed: &Result<Config, crate::Rejection>,
-    ) -> Result<(), String> {
-        let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
-        let config = settings::baseline::checked(parsed).map_err(unusable)?;
-        let untried = OnBaseline {
-            builds: settings::baseline::programs(&config).collect(),
-            defects: config.cluster.defects_shown(),
-            ..OnBaseline::default()
-        };
-        self.baseline = Some(Baseline { config, untried });
-        Ok(())
+    pub fn new(night: &Path, baseline: Option<Baseline>) -> Self {
+        Self { night: night.to_owned(), baseline, cases: Cases::default() }
     }
 
     /// Returns the questions that can be advanced tonight.

@@ -25,6 +25,9 @@ use parking_lot::Mutex;
 use plan::{Plan, config::Config};
 use std::{path::Path, sync::Arc, time::Duration};
 
+/// How often a step begins a run again that a known crash has ended.
+const CRASH_RETRIES_MAX: u32 = 2;
+
 /// A step in progress.
 pub struct Step<'a> {
     pub case: &'a Case,
@@ -104,9 +107,8 @@ impl Step<'_> {
         };
         let mut runs = Runs::default();
         if bug.rate().compare(so_far.runs) == Comparison::Undecided {
-            let own = self.runner.build.replace(baseline);
-            // A failure there says nothing about tonight's build.
-            self.runner.observer = None;
+            let own = self.runner.build.clone();
+            self.runner.use_baseline(baseline);
             (self.say)("on the baseline:");
             let ran = self.run_once(&plan, &sought);
             self.runner.build = own;
@@ -190,16 +192,30 @@ impl Step<'_> {
 
     /// Runs a plan on a fresh cluster. An episode takes less time than the cluster's start, so it
     /// runs many times there.
+    ///
+    /// A server that a known bug has crashed stays down, and the rest of a schedule then tests
+    /// little. So such a run ends at once, and begins again. Only the last try goes on regardless,
+    /// because the crash may come in every run.
     fn run_once(&mut self, plan: &Plan, sought: &Sought) -> Result<(Runs, Tried), Stop> {
-        let batch = sought.batch(plan);
-        let tried = self.runner.run(&batch, Reuse::Never, Duration::ZERO)?;
-        let outcome = tried.attempt.describe();
-        (self.say)(&format!("{}, on a fresh cluster: {outcome}", plan.describe()));
-        let runs = sought.runs(&batch, &tried.attempt);
-        if runs.decided() == 0 {
-            self.result.undecided = Some(outcome);
+        let mut batch = sought.batch(plan);
+        let may_stop = batch.execution.fail_fast && batch.traits().has_schedule;
+        let mut retries = if may_stop { CRASH_RETRIES_MAX } else { 0 };
+        loop {
+            batch.execution.stops_at_crash = retries > 0;
+            let tried = self.runner.run(&batch, Reuse::Never, Duration::ZERO)?;
+            let outcome = tried.attempt.describe();
+            (self.say)(&format!("{}, on a fresh cluster: {outcome}", plan.describe()));
+            if retries > 0 && sought.was_prevented_by_known_crash(&tried.attempt) {
+                retries -= 1;
+                tried.attempt.discard();
+                continue;
+            }
+            let runs = sought.runs(&batch, &tried.attempt);
+            if runs.decided() == 0 {
+                self.result.undecided = Some(outcome);
+            }
+            return Ok((runs, tried));
         }
-        Ok((runs, tried))
     }
 }
 

@@ -80,9 +80,14 @@ pub fn is_held(program: &Path) -> bool {
     PROGRAMS.lock().held.contains_key(program)
 }
 
-/// Lets a subprocess of the tester use the same builds.
-pub fn pass_on(command: &mut Command) -> std::io::Result<()> {
-    command.env(INHERITED, serde_json::to_string(&(std::process::id(), &*PROGRAMS.lock()))?);
+/// Lets a subprocess of the tester use the same builds. What its wrapper scripts start is listed
+/// only if its build `is_tested`, and not just compared with the tested one.
+pub fn pass_on(command: &mut Command, is_tested: bool) -> std::io::Result<()> {
+    let mut programs = serde_json::to_value(&*PROGRAMS.lock())?;
+    if !is_tested {
+        programs["wrapped"] = serde_json::Value::Null;
+    }
+    command.env(INHERITED, serde_json::to_string(&(std::process::id(), programs))?);
     Ok(())
 }
 
