@@ -5,6 +5,7 @@
 
 mod axe;
 mod browser;
+mod cards;
 mod causes;
 pub mod processes;
 mod reader;

@@ -30,6 +30,13 @@ impl Server {
     fn get(&self, path: &str) -> (u16, String, Vec<u8>) {
         self.ask(path, &self.addr)
     }
+
+    /// Returns the body at a path, or the headers that redirect it. Any other response fails.
+    pub fn read(&self, path: &str) -> String {
+        let (status, head, body) = self.get(path);
+        assert!(matches!(status, 200 | 307), "{path}: {status}");
+        if status == 200 { String::from_utf8_lossy(&body).into_owned() } else { head }
+    }
 }
 
 #[test]
@@ -273,12 +280,18 @@ fn a_folder_of_nights_leads_to_its_page_and_only_to_the_files_of_that() {
     let (status, head, _) = server.get("/");
     assert!(status == 307 && head.contains(&format!("{}/index.html", &night[1..]).to_lowercase()));
     let page = String::from_utf8_lossy(&server.get(&format!("{night}/index.html")).2).into_owned();
-    let link = page.split("<a href=\"").nth(1).and_then(|it| it.split('"').next()).expect(&page);
+    let mut links = page.split("<a href=\"").filter_map(|it| it.split(['"', '#']).next());
+    let link = links.find(|link| link.starts_with("failing/")).expect(&page);
     let (status, head, _) = server.get(&format!("{night}/{link}"));
     assert!(status == 200 && head.contains("text/html") && head.contains("sandbox"), "{head}");
-    for path in
-        ["journal.jsonl", "failing/../journal.jsonl", "failing/../../../shard/journal.jsonl"]
-    {
+    assert_eq!(server.get(&format!("{night}/summary.md")).0, 200);
+    for path in [
+        "journal.jsonl",
+        "failing/../journal.jsonl",
+        "issues/../journal.jsonl",
+        "runs/../journal.jsonl",
+        "failing/../../../shard/journal.jsonl",
+    ] {
         assert_eq!(server.get(&format!("{night}/{path}")).0, 404, "{path}");
     }
 }

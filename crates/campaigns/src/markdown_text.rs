@@ -1,7 +1,10 @@
 //! Puts untrusted text into Markdown, so that it is shown as it is and never becomes markup.
 //!
-//! The text is always code. Backslash escapes would not do: GitHub finds `@name`, `#1` and URLs
-//! after it has removed them, and then notifies or links.
+//! All but ordinary words becomes code. Backslash escapes would not do: GitHub finds `@name`, `#1`
+//! and URLs after it has removed them, and then notifies or links.
+
+/// GitHub links so many hexadecimal digits to a commit.
+const COMMIT_DIGITS_MIN: usize = 7;
 
 /// Where in a document the text stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,6 +33,46 @@ pub fn literal(text: &str, place: Place) -> String {
     let pad = if text.starts_with(['`', ' ']) || text.ends_with(['`', ' ']) { " " } else { "" };
     let code = format!("{delimiter}{pad}{text}{pad}{delimiter}");
     if place == Place::Cell { code.replace('|', r"\|") } else { code }
+}
+
+/// Returns one line of Markdown that shows a sentence, with only its unusual words as code.
+pub fn prose(text: &str) -> String {
+    let text = text::escaped(text);
+    let words: Vec<&str> = text.split_whitespace().collect();
+    // At the start of a line, `1.` and `1)` would begin a list.
+    let begins_list = words.first().is_some_and(|word| {
+        word.starts_with(|first: char| first.is_ascii_digit()) && word.ends_with(['.', ')'])
+    });
+    let words: Vec<(bool, &str)> = (words.into_iter().enumerate())
+        .map(|(place, word)| (is_ordinary(word) && !(place == 0 && begins_list), word))
+        .collect();
+    let parts = words.chunk_by(|one, next| one.0 == next.0).map(|alike| {
+        let part = alike.iter().map(|(_, word)| *word).collect::<Vec<_>>().join(" ");
+        if alike[0].0 {
+            return part;
+        }
+        let (code, punctuation) = part.split_at(part.trim_end_matches([',', ';', ':']).len());
+        literal(code, Place::Inline) + punctuation
+    });
+    parts.collect::<Vec<_>>().join(" ")
+}
+
+/// Returns true for a word such as `store-5's`, `(8.5.7),` or `12:30`.
+fn is_ordinary(word: &str) -> bool {
+    let bare = word.trim_start_matches('(').trim_end_matches([')', ',', ';', ':', '.']);
+    let is_plain = |part: &str| {
+        let is_commit =
+            part.len() >= COMMIT_DIGITS_MIN && part.bytes().all(|it| it.is_ascii_hexdigit());
+        !part.is_empty() && part.bytes().all(|it| it.is_ascii_alphanumeric()) && !is_commit
+    };
+    let is_issue = bare.to_ascii_lowercase().contains("gh-");
+    // A dot or a colon before a letter could be part of an address or an emoji.
+    let mut after_stops = bare.split(['.', ':', ',']).skip(1);
+    let joins_numbers = after_stops.all(|part| part.starts_with(|it: char| it.is_ascii_digit()));
+    let has_only_plain_parts = bare.split(['-', '\'', '.', ':', ',']).all(is_plain);
+    let is_address = bare.to_ascii_lowercase().contains("www.");
+    ["=", "→", "·"].contains(&bare)
+        || has_only_plain_parts && joins_numbers && !is_issue && !is_address
 }
 
 #[cfg(test)]
@@ -77,8 +120,38 @@ pub mod tests {
         (code, rest)
     }
 
+    /// Returns the structure of a document, without its words and its inline code.
+    pub fn markup(markdown: &str) -> Vec<String> {
+        let mut rest = code_and_rest(markdown).1;
+        rest.retain(|event| !event.starts_with("Text("));
+        rest
+    }
+
+    #[test]
+    fn prose_has_only_what_could_be_markup_or_a_link_as_code() {
+        let plain = "T1's write (at 2.5 s) on store-5 = 1,000 keys: lost at 2027-01-08T12:18:39Z.";
+        assert_eq!(prose(plain), plain);
+        assert_eq!(prose("to_commit [last 9], then"), "`to_commit [last 9]`, then");
+        for word in ["@name", "#1", "GH-1", "www.1a", "a.org", ":tada:x", "3f446cfa", "1."] {
+            assert_eq!(prose(&format!("{word} a")), format!("`{word}` a"));
+        }
+    }
+
     proptest! {
         #![proptest_config(seeded(1_000))]
+
+        #[test]
+        fn prose_keeps_every_word_and_adds_no_markup(text in any_text()) {
+            let page = |text: &str| format!("# {0}\n\n{0}\n\n- {0}\n", prose(text));
+            prop_assert_eq!(markup(&page(&text)), markup(&page("plain")));
+            let line = prose(&text);
+            let shown = Parser::new(&line).filter_map(|event| match event {
+                Event::Text(text) | Event::Code(text) => Some(text.replace(r"`\u{60}", "``")),
+                _ => None,
+            });
+            let words: Vec<_> = text::escaped(&text).split_whitespace().map(String::from).collect();
+            prop_assert_eq!(shown.collect::<String>(), words.join(" "));
+        }
 
         #[test]
         fn a_parser_finds_the_text_and_no_markup_in_every_place(text in any_text()) {

@@ -11,7 +11,7 @@
 //! | `scheduling` | What runs next, and for how long |
 //! | `triage` | The work on one bug: its reproducer, the baseline, the proof of its fix |
 //! | `steps` | One test or self-test, from its task to its recorded row |
-//! | `views` | The table, `summary.md`, JUnit, the annotations and the page |
+//! | `views` | The table, `summary.md`, JUnit, the annotations, the issues and the page |
 //! | `migrate` | Folders that earlier releases have left |
 //! | `records` | Journals, summaries, saved plans and the records of bugs |
 //! | `settings` | What the user has asked for |
@@ -46,4 +46,4 @@ pub use settings::{
     matrix,
     targets::replay_flags,
 };
-pub use views::page::{is_artifact, night_at, page_of, write_page};
+pub use views::page::{is_artifact, night_at, served_page, write_page};

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `/` | the list, or in a folder of nights a redirect to the last one's page |
 //! | `/nights/NIGHT/FILE` | a night's `index.html`, drawn on request, or a file that it links to |
+//! | `/runs/` | the list, also in a folder of nights |
 //! | `/runs.json` | the list as data; polled every other second, with the known version as an `ETag` |
 //! | `/runs/RUN/` | a run: facts and files |
 //! | `/runs/RUN/report.html` | its report; drawn on request if there is none |
@@ -31,7 +32,7 @@ use axum::{
     response::{IntoResponse, Redirect, Response},
     routing::get,
 };
-use campaigns::redacted_run::RedactedRun;
+use campaigns::{nightly::night_at, redacted_run::RedactedRun};
 use report::html;
 use report::pages::{serving, visible_data};
 use run_directory::{plain_file, run_archive, run_files};
@@ -45,7 +46,8 @@ static DRAWING: Semaphore = Semaphore::const_new(1);
 /// Returns all routes. A server for this machine only refuses requests under any other host name.
 pub fn pages(runs: Arc<Runs>, addr: SocketAddr) -> Router {
     let router = Router::new()
-        .route("/", get(list))
+        .route("/", get(home))
+        .route("/runs/", get(list))
         .route("/runs.json", get(rows))
         .route("/runs/{*path}", get(of_run))
         .route("/archive/{*id}", get(zip))
@@ -57,11 +59,16 @@ pub fn pages(runs: Arc<Runs>, addr: SocketAddr) -> Router {
     serving::guarded(router, addr)
 }
 
+async fn home(State(runs): State<Arc<Runs>>) -> Response {
+    blocking(move || nights::last(runs.root()).unwrap_or_else(|| list_page(&runs))).await
+}
+
 async fn list(State(runs): State<Arc<Runs>>) -> Response {
-    let list = move || {
-        nights::last(runs.root()).unwrap_or_else(|| responses::page(templates::list(runs.root())))
-    };
-    blocking(list).await
+    blocking(move || list_page(&runs)).await
+}
+
+fn list_page(runs: &Runs) -> Response {
+    responses::page(templates::list(runs.root(), night_at(runs.root()).is_some()))
 }
 
 async fn of_night(State(runs): State<Arc<Runs>>, Path(path): Path<String>) -> Response {
@@ -84,7 +91,9 @@ async fn of_run(State(runs): State<Arc<Runs>>, Path(path): Path<String>) -> Resp
     }
     if rest.is_empty() {
         let id = id.to_owned();
-        let page = move || templates::run(&row::read(&run, &id), &run_files::of(run.path()));
+        let page = move || {
+            templates::run(&row::read(&run, &id), &run_files::of(run.path()), row::has_report(&run))
+        };
         return blocking(move || responses::page(page())).await;
     }
     let _permit = DRAWING.acquire().await;
@@ -98,7 +107,11 @@ fn file(redacted: RedactedRun, name: &str) -> Response {
     if name == "report.html" && !run.html().exists() {
         let report =
             |html: String| responses::file(name, redacted.with_original_path(&html).into());
-        return html::drawn(run).map_or_else(failed, report);
+        return match html::drawn(run) {
+            Ok(html) => report(html),
+            Err(_) if !row::has_report(run) => Redirect::temporary("./").into_response(),
+            Err(error) => failed(error),
+        };
     }
     let is_listed = run_files::of(run.path()).iter().any(|kept| kept.name == name);
     let Some(file) = inside(run.path(), name).filter(|_| is_listed) else { return missing() };

@@ -12,6 +12,7 @@ use evidence::Header;
 use run_directory::{
     RunDirectory,
     plain_file::{self, PLAN_BYTES_MAX},
+    run_files::{self, RunFile},
 };
 use serde::Serialize;
 use serde_json::Value;
@@ -153,6 +154,13 @@ fn state(run: &RunDirectory, verdict: Option<&VerdictHead>) -> State {
         None if is_running(run) => State::Running,
         None => State::Unjudged,
     }
+}
+
+/// Returns true if a run has a report, or a history to draw one from. Of a valid run, a nightly run
+/// keeps only the plan and the verdict.
+pub fn has_report(run: &RunDirectory) -> bool {
+    let is_history = |file: &RunFile| file.name.ends_with("history.jsonl");
+    run.html().exists() || run_files::of(run.path()).iter().any(is_history)
 }
 
 /// Returns true if this is a file, and no link to one.

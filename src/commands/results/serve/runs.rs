@@ -20,8 +20,8 @@ use std::{
     time::SystemTime,
 };
 
-/// The number of levels searched: `self-test/NAME/TIME` is three.
-const DEPTH_MAX: usize = 4;
+/// The number of levels searched: `NIGHT/runs/LABEL/NAME/TIME` is five.
+const DEPTH_MAX: usize = 5;
 /// The longest list; older runs are left out.
 const ROWS_MAX: usize = 5_000;
 

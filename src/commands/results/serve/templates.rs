@@ -14,8 +14,9 @@ use run_directory::run_files::RunFile;
 use std::path::Path;
 
 /// Returns the page of all runs, whose table `runs.js` fills.
-pub fn list(root: &Path) -> String {
+pub fn list(root: &Path, has_nights: bool) -> String {
     let status = html! {
+        @if has_nights { a href="/" { "Latest night" } " · " }
         code { (root.display()) } " · " span id="count" {} " · " span id="link" { "connecting" }
     };
     let body = html! {
@@ -52,11 +53,11 @@ pub fn list(root: &Path) -> String {
 }
 
 /// Returns the page of one run: its verdict and its files.
-pub fn run(row: &RunRow, files: &[RunFile]) -> String {
+pub fn run(row: &RunRow, files: &[RunFile], has_report: bool) -> String {
     let files = html! { @for file in files {
         tr { td { a href=(encoded(&file.name)) { (file.name) } } td.n { (file.bytes) } }
     } };
-    let below = html! { a href="/" { "All runs" } " · started " (row.began) " UTC" };
+    let below = html! { a href="/runs/" { "All runs" } " · started " (row.began) " UTC" };
     let body = html! {
         main {
             (parts::header(&row.id, &below))
@@ -65,7 +66,9 @@ pub fn run(row: &RunRow, files: &[RunFile]) -> String {
                 @if row.says != row.reason { p { (row.says) } }
             }
             p {
-                a href="report.html" { "Report" } " · "
+                @if has_report { a href="report.html" { "Report" } }
+                @else { "This run has no history, and so no report" }
+                " · "
                 a href={ "/archive/" (encoded(&row.id)) } { "All files as a .zip" }
             }
             h2 { "Files" }
@@ -91,7 +94,7 @@ pub fn comparison(ids: [&str; 2], lines: &[Line]) -> String {
     let body = html! {
         a.skip href="#over-time" { "Skip to the charts" }
         main.wide {
-            (parts::header("Two runs", &html! { a href="/" { "All runs" } }))
+            (parts::header("Two runs", &html! { a href="/runs/" { "All runs" } }))
             (parts::scrolling("Differences", &table))
             p.dim { "Differences are highlighted. Settings that both plans share are omitted." }
             h2 id="over-time" { "Over time" }

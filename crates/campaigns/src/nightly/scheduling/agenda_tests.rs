@@ -303,7 +303,7 @@ fn every_view_names_all_probes_that_the_build_lacks() {
     for text in [
         table::lines(&night, folder, report::Form::of_stdout()).join("\n"),
         markdown::text(&night),
-        page::html(&night, &[], folder, page::Reader::OfArtifact),
+        page::html(&night, &[], folder, page::Reader::OfFolder),
     ] {
         assert!(text.contains(" has had 1 of 51 probes."), "{text}");
         assert!(lacks.iter().all(|name| text.contains(name)), "{text}");

@@ -69,7 +69,7 @@ impl Evidence {
         // The page links to the most informative run of each bug.
         let mut shown = self.shown.lock();
         let mut is_best = false;
-        for found in row.findings.iter().filter(|found| !found.known) {
+        for found in &row.findings {
             if shown.get(&found.identity).is_none_or(|best| found.detail() > *best) {
                 shown.insert(found.identity.clone(), found.detail());
                 is_best = true;

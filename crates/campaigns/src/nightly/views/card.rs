@@ -1,11 +1,12 @@
-//! [`Card`]: the few lines about one bug that the terminal, `summary.md`, the annotations, its issue
-//! and the page all show. What an earlier night has found is marked with its date.
+//! [`Card`]: the few lines about one bug that the terminal, `summary.md`, the annotations and the
+//! page all show. What an earlier night has found is marked with its date.
 
 use super::triage_lines::{self, Line};
 use crate::{
-    ledger::Record,
+    ledger::{Record, Step},
     nightly::records::{
         bugs::{BugView, SeeAlso, State},
+        failing_plans::label_of,
         summary::Summary,
     },
 };
@@ -14,6 +15,9 @@ use findings::Kind;
 use std::path::Path;
 use text::words::counted;
 
+/// The labels of the lines that the page turns into links.
+pub const RUNS: &str = "tonight";
+pub const SEE_ALSO: &str = "see also";
 /// The number of runs that are named.
 const NAMED_MAX: usize = 4;
 /// The characters of a sentence about a failure, which fill three lines.
@@ -53,6 +57,8 @@ impl<'a> Card<'a> {
         card.add_failure();
         if bug.state.has_shown() {
             card.add_runs(summary);
+        } else if bug.state == State::NotSeen {
+            card.add_skipped_plan(summary);
         }
         card.add_history();
         card.add_reproducer(summary);
@@ -81,19 +87,12 @@ impl<'a> Card<'a> {
 
     fn add_links(&mut self) {
         let BugView { see_also, beside, .. } = self.bug;
-        let clause = |link: &SeeAlso| {
-            let reason = match (link.shares_run, link.may_be_same) {
-                (true, true) => "showed in the same run and may be the same bug",
-                (true, false) => "showed in the same run",
-                (false, _) => "may be the same bug",
-            };
-            format!("{}, which {reason}", link.key)
-        };
-        self.add("see also", see_also.iter().map(clause).collect::<Vec<_>>().join("; "));
+        let clause = |other: &SeeAlso| format!("{}, which {}", other.key, relation(other));
+        self.add(SEE_ALSO, see_also.iter().map(clause).collect::<Vec<_>>().join("; "));
         // Fixed bugs have no links, and neither have the summaries of earlier releases.
         if see_also.is_empty() && !beside.is_empty() {
             let titles = beside.values().cloned().collect::<Vec<_>>().join(", ");
-            self.add("see also", format!("a run showed it together with {titles}"));
+            self.add(SEE_ALSO, format!("a run showed it together with {titles}"));
         }
     }
 
@@ -117,7 +116,7 @@ impl<'a> Card<'a> {
     fn add_runs(&mut self, summary: &Summary) {
         let BugView { last_runs, last_labels, .. } = self.bug;
         if *last_runs == 0 {
-            return self.add("tonight", "no test showed it, but its reproducer still fails".into());
+            return self.add(RUNS, "no test showed it, but its reproducer still fails".into());
         }
         let most = if *last_runs as usize > NAMED_MAX + 1 { NAMED_MAX } else { NAMED_MAX + 1 };
         let names: Vec<_> =
@@ -126,10 +125,24 @@ impl<'a> Card<'a> {
             0 => String::new(),
             count => format!(" and {count} more"),
         };
-        self.add(
-            "tonight",
-            format!("in {}: {}{more}", counted(*last_runs, "run"), names.join(", ")),
-        );
+        self.add(RUNS, format!("in {}: {}{more}", counted(*last_runs, "run"), names.join(", ")));
+    }
+
+    /// That a bug was not seen means little if nothing has looked for it.
+    fn add_skipped_plan(&mut self, summary: &Summary) {
+        let BugView { key, found, plans, .. } = self.bug;
+        let is_own = |label: &str, step: &Step| {
+            plans.iter().any(|plan| label_of(plan) == label)
+                || step.reproduces() == Some(found.identity.as_str())
+        };
+        if summary.triage_of(key).is_some_and(|total| total.tries > 0 || total.rechecked.all() > 0)
+            || summary.rows.iter().any(|row| is_own(&row.label, &row.step))
+        {
+            return;
+        }
+        let skipped = summary.skipped.iter().find(|it| is_own(&it.label, &it.step));
+        let reason = skipped.map(|skipped| format!("its plan {}", skipped.reason));
+        self.add(RUNS, reason.unwrap_or_else(|| "no plan of it has run".into()));
     }
 
     fn add_history(&mut self) {
@@ -144,8 +157,17 @@ impl<'a> Card<'a> {
     }
 
     fn add_reproducer(&mut self, summary: &Summary) {
-        let tonight = summary.triage.iter().rfind(|total| total.key == self.bug.key);
+        let tonight = summary.triage_of(&self.bug.key);
         self.lines.extend(triage_lines::of_bug(self.bug, tonight, &summary.name));
+    }
+}
+
+/// Continues a sentence whose subject is the other bug.
+pub fn relation(other: &SeeAlso) -> &'static str {
+    match (other.shares_run, other.may_be_same) {
+        (true, true) => "showed in the same run and may be the same bug",
+        (true, false) => "showed in the same run",
+        (false, _) => "may be the same bug",
     }
 }
 

@@ -22,8 +22,6 @@ use text::words::counted;
 
 /// The length of the longest list that is not folded.
 const LISTED_MAX: usize = 20;
-/// GitHub takes 65,536 characters, and a workflow adds a few.
-const ISSUE_BYTES_MAX: usize = 60_000;
 
 /// Returns the file's contents.
 pub fn text(summary: &Summary) -> String {
@@ -135,28 +133,6 @@ pub fn known_state(bug: &BugView) -> &'static str {
         State::Closed => "closed, because it has long not shown",
         _ => "seen before",
     }
-}
-
-/// Returns the text of a bug's issue, within the size that GitHub accepts.
-pub fn issue(card: &Card<'_>, summary: &Summary) -> String {
-    let BugView { found, diagnosis, state, .. } = card.bug;
-    let mut text = format!("# {}", inline(&found.title));
-    text.extend(diagnosis.trigger.map(|trigger| format!(" after {trigger}")));
-    text.extend(diagnosis.component.map(|component| format!(" ({component})")));
-    let _ =
-        write!(text, "\n\nAs of {}, this bug is **{}**.\n\n", inline(&summary.began), state.word());
-    bug(card, &mut text);
-    if !found.example.is_empty() {
-        text.push_str("## Example\n\n");
-        text.extend(found.example.iter().map(|line| literal(line, Place::Block) + "\n"));
-        text.push('\n');
-    }
-    builds(summary, &mut text);
-    if text.len() > ISSUE_BYTES_MAX {
-        let end = text[..text.floor_char_boundary(ISSUE_BYTES_MAX)].rfind('\n').unwrap_or_default();
-        text.replace_range(end.., "\n\nThe rest is in the artifact's `index.html`.\n");
-    }
-    text
 }
 
 fn bug(Card { lines, files, command, related, row, .. }: &Card<'_>, text: &mut String) {

@@ -2,6 +2,7 @@
 
 pub mod annotations;
 pub mod card;
+pub mod issue;
 pub mod junit;
 pub mod markdown;
 pub mod outputs;

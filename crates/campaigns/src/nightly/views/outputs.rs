@@ -2,7 +2,7 @@
 //!
 //! Until the nightly run is over, the files report that it was interrupted.
 
-use super::{annotations, card::Card, junit, markdown, page, table};
+use super::{annotations, issue, junit, markdown, page, table};
 use crate::{
     CampaignError,
     nightly::records::{
@@ -18,21 +18,30 @@ use std::path::Path;
 
 /// Writes the summaries, the JUnit file and the page.
 pub fn write(results: &Results) -> Result<Summary, CampaignError> {
-    let Results { folder, past, .. } = results;
     let summary = summarize::summary(results);
-    write_whole(&folder.join(summary::FILE), &summary.to_json()?)?;
-    write_whole(&folder.join("summary.md"), markdown::text(&summary).as_bytes())?;
-    write_whole(&folder.join("junit.xml"), junit::xml(&summary)?.as_bytes())?;
-    let html = page::html(&summary, past, folder, page::Reader::OfArtifact);
-    write_whole(&folder.join(page::FILE), html.as_bytes())?;
+    write_views(&summary, results)?;
     Ok(summary)
+}
+
+fn write_views(
+    summary: &Summary,
+    Results { folder, past, .. }: &Results,
+) -> Result<(), CampaignError> {
+    write_whole(&folder.join(summary::FILE), &summary.to_json()?)?;
+    write_whole(&folder.join("summary.md"), markdown::text(summary).as_bytes())?;
+    write_whole(&folder.join("junit.xml"), junit::xml(summary)?.as_bytes())?;
+    let html = page::html(summary, past, folder, page::Reader::OfFolder);
+    Ok(write_whole(&folder.join(page::FILE), html.as_bytes())?)
 }
 
 /// Writes the files of `write` and the text for each bug's issue, and prints the table of results.
 /// `annotate` also prints GitHub Actions annotations.
 pub fn publish(results: &Results, annotate: bool) -> Result<Summary, CampaignError> {
-    let summary = write(results)?;
-    write_issues(&summary, &results.folder)?;
+    let summary = summarize::summary(results);
+    // The page links to the issues, but an error in them must not cost the summaries.
+    let issues = write_issues(&summary, &results.folder);
+    write_views(&summary, results)?;
+    issues?;
     let night = folders::shown(&results.folder);
     for line in table::lines(&summary, Path::new(&night), report::Form::of_stdout()) {
         text::prepared(&line);
@@ -55,9 +64,8 @@ fn write_issues(summary: &Summary, night: &Path) -> Result<(), CampaignError> {
         if is_in_registry(bug) || bug.state == State::NotSeen {
             continue;
         }
-        let card = Card::of(bug, summary, Path::new(""));
         let file = folders::issue(night, &bug.key)?;
-        write_whole(&file, markdown::issue(&card, summary).as_bytes())?;
+        write_whole(&file, issue::text(bug, summary).as_bytes())?;
     }
     Ok(())
 }

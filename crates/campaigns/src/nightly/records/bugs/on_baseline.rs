@@ -52,12 +52,16 @@ impl OnBaseline {
         Self { answer: Comparison::Undecided, reason: Some(reason.into()), is_final: true, ..self }
     }
 
+    /// Returns true if the runs so far point to a regression, and more may decide it.
+    pub(crate) fn is_probable_regression(&self) -> bool {
+        !self.is_final && self.rate.is_probably_absent_from(self.runs)
+    }
+
     pub(crate) fn sentence(&self) -> String {
-        let is_probable = !self.is_final && self.rate.is_probably_absent_from(self.runs);
         let answer = match self.answer {
             Comparison::Regression => "regression",
             Comparison::AlsoInBaseline => "also in the baseline",
-            Comparison::Undecided if is_probable => "probably a regression",
+            Comparison::Undecided if self.is_probable_regression() => "probably a regression",
             Comparison::Undecided => "undecided",
         };
         let mut parts = vec![self.counts()];

@@ -191,7 +191,7 @@ fn a_bug_that_never_recurs_is_closed_but_not_fixed_and_reopens() {
     assert_eq!((summary.answer(), summary.exit_code), ("no new bug, 1 closed".into(), 0));
     assert!(summary.bugs[0].fixed.is_none() && !plan.exists());
     let issue = results.folder.join(format!("issues/{}.md", key("a")));
-    assert!(fs::read_to_string(issue).expect("an issue").contains("this bug is **closed**"));
+    assert!(fs::read_to_string(issue).expect("an issue").contains("This bug is **closed**"));
     assert_eq!(folder.states(&[], None), "a closed");
     assert_eq!(folder.states(&["a"], None), "a back");
 }
@@ -486,19 +486,19 @@ fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reprod
     };
     let issue = |results: &Results| {
         let summary = summarize::summary(results);
-        crate::nightly::views::markdown::issue(
-            &Card::of(&summary.bugs[0], &summary, Path::new("")),
-            &summary,
-        )
+        crate::nightly::views::issue::text(&summary.bugs[0], &summary)
     };
     let runs = vec![after_restart("a", false), after_restart("b", true), after_restart("c", true)];
     let mut folder = Folder::new();
     let mut results = folder.night(runs);
     let text = issue(&results);
-    assert!(text.starts_with("# `diverged` after a restart (recovery)\n"), "{text}");
-    for words in
-        ["3 of 3 failures followed a restart", "the restart in b", "\n    the example of b\n"]
-    {
+    assert!(text.starts_with("# Diverged after a restart\n"), "{text}");
+    for words in [
+        "3 of 3 failures followed a restart",
+        "The restart in b.",
+        "first is recovery.",
+        "\n    the example of b\n",
+    ] {
         assert!(text.contains(words), "{words}: {text}");
     }
 
@@ -508,7 +508,8 @@ fn an_issue_has_the_best_run_and_the_shared_trigger_but_no_event_that_the_reprod
     recorder::triaged(&mut results, calm).expect("noted");
     let text = issue(&results);
     assert!(
-        text.contains("none: its reproducer has no faults") && !text.contains("restart"),
+        text.contains("It needs no trigger. Its reproducer has no faults.")
+            && !text.contains("restart"),
         "{text}"
     );
 }

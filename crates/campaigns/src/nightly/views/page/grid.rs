@@ -1,6 +1,6 @@
 //! The grid of tests by nights, and the tests that have waited longest.
 
-use super::Places;
+use super::places::{Places, linked};
 use crate::{
     ledger::{Record, Role, RunOutcome},
     nightly::records::{nights::past::PastNight, summary::Summary},
@@ -11,12 +11,13 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use text::words::counted;
 
 const TESTS_MAX: usize = 200;
-const UNTESTED_MAX: usize = 15;
+/// Further tests without a verdict are folded.
+const UNFOLDED_MAX: usize = 15;
 
 /// The runs of one test in one night.
 #[derive(Debug, Clone, Copy)]
-struct Cell {
-    worst: RunOutcome,
+struct Cell<'a> {
+    worst: &'a Record,
     runs: u32,
 }
 
@@ -64,25 +65,35 @@ pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Html {
     };
     let constant: Vec<bool> = axes.map(is_constant).collect();
     let varies = |axis: usize| constant.get(axis) != Some(&true);
-    let mut all = BTreeMap::<String, Vec<Option<Cell>>>::new();
+    let mut all = BTreeMap::<String, Vec<Option<Cell<'_>>>>::new();
     for (column, night) in shown.iter().enumerate() {
         for (name, row) in night.rows.iter().filter_map(|it| Some((test_name(it, varies)?, it))) {
             let cell = &mut all.entry(name).or_insert_with(|| vec![None; shown.len()])[column];
-            let cell = cell.get_or_insert(Cell { worst: row.outcome, runs: 0 });
-            *cell = Cell { worst: cell.worst.max(row.outcome), runs: cell.runs + 1 };
+            let cell = cell.get_or_insert(Cell { worst: row, runs: 0 });
+            let rank = |row: &Record| (row.outcome, row.archive.is_some());
+            if rank(row) > rank(cell.worst) {
+                cell.worst = row;
+            }
+            cell.runs += 1;
         }
     }
     let mut tests = Vec::from_iter(all);
-    let first = |cells: &[Option<Cell>], is_meant: fn(&Cell) -> bool| {
+    let first = |cells: &[Option<Cell<'_>>], is_meant: fn(&Cell<'_>) -> bool| {
         cells.iter().rev().position(|it| it.as_ref().is_some_and(is_meant)).unwrap_or(usize::MAX)
     };
     tests.sort_by_key(|(_, it)| {
-        (first(it, |it| it.worst >= RunOutcome::Invalid), first(it, |_| true))
+        (first(it, |it| it.worst.outcome >= RunOutcome::Invalid), first(it, |_| true))
     });
     let hidden = tests.len().saturating_sub(TESTS_MAX);
-    let cell = |outcome: RunOutcome, of: &str| {
+    let pages: Vec<_> = shown.iter().map(|night| places.page(&night.name)).collect();
+    let cell = |outcome: RunOutcome, of: &str, href: Option<String>| {
         let (class, sign) = mark(outcome);
-        html! { td.(class) title={ (outcome.word()) (of) } { (sign) } }
+        html! { td.(class) title={ (outcome.word()) (of) } { (linked(sign, href)) } }
+    };
+    let of_runs = |column: usize, Cell { worst, runs }: Cell<'_>| {
+        let report = places.report(&shown[column].name, worst.into(), None);
+        let href = report.or_else(|| pages[column].clone());
+        cell(worst.outcome, &format!(", {}", counted(runs, "run")), href)
     };
     let day = |night: &PastNight| night.began.get(5..10).unwrap_or("?").to_owned();
     let has_times = shown.windows(2).any(|it| day(it[0]) == day(it[1]));
@@ -90,19 +101,19 @@ pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Html {
         table.grid {
             thead { tr {
                 th scope="col" { "test" }
-                @for it in shown { th scope="col" title=(it.began) {
-                    @match places.link(&it.name, super::FILE).filter(|_| it.name != places.name) {
-                        Some(href) => a href=(href) { (day(it)) },
-                        None => (day(it)),
-                    }
+                @for (it, page) in shown.iter().zip(&pages) { th scope="col" title=(it.began) {
+                    (linked(&day(it), page.clone()))
                     @if has_times { br; (it.began.get(11..16).unwrap_or("?")) } } }
             } }
             tbody {
-                tr { th scope="row" { "whole night" } @for it in shown { (cell(it.outcome, "")) } }
+                tr {
+                    th scope="row" { "whole night" }
+                    @for (it, page) in shown.iter().zip(&pages) { (cell(it.outcome, "", page.clone())) }
+                }
                 @for (name, cells) in tests.iter().take(TESTS_MAX) { tr {
                     th scope="row" { (name) }
-                    @for it in cells { @match it {
-                        Some(it) => (cell(it.worst, &format!(", {}", counted(it.runs, "run")))),
+                    @for (column, it) in cells.iter().enumerate() { @match it {
+                        Some(it) => (of_runs(column, *it)),
                         None => td {},
                     } }
                 } }
@@ -113,36 +124,44 @@ pub fn tests_by_nights(shown: &[&PastNight], places: &Places<'_>) -> Html {
         h2 { "Tests by night" }
         p.dim {
             "The newest night is on the right. ✓ valid, k only known bugs, ? unknown, ✗ failed, ! error; an empty cell did not run."
+            " A cell opens the report of its worst run, if that was kept, or else its night."
             @if hidden > 0 { " " (counted(hidden, "further test")) " are not shown." }
         }
         (parts::scrolling("Tests by night", &table))
     }
 }
 
+/// Lists the tests and the reruns of earlier failures that had no verdict, each with the reason.
 pub fn untested(summary: &Summary, nights: &[&PastNight]) -> Html {
-    let is_due = |it: &&crate::ledger::Skipped| it.step.is_new_test() && !it.reason.is_impossible();
-    let skipped = summary.skipped.iter().filter(is_due).map(|it| &*it.label);
-    let undecided = summary.undecided().filter(|it| it.step.is_new_test() && !it.step.is_round());
-    let mut last: BTreeMap<&str, Option<usize>> = skipped
-        .chain(undecided.map(|it| &*it.label))
-        .chain(summary.pending.iter().map(String::as_str))
-        .map(|it| (it, None))
+    let skipped = summary.skipped.iter().filter(|it| !it.reason.is_impossible());
+    let undecided = summary.undecided().filter(|it| it.kind.is_run() && !it.step.is_round());
+    let reasons: BTreeMap<&str, String> = (summary.pending.iter())
+        .map(|label| (&**label, "has not ended".into()))
+        .chain(skipped.map(|it| (&*it.label, it.reason.to_string())))
+        .chain(undecided.map(|it| (&*it.label, it.reason().into())))
         .collect();
-    for (number, night) in nights.iter().enumerate() {
-        for row in night.rows.iter().filter(|it| it.outcome.is_verdict()) {
-            last.entry(&row.label).and_modify(|it| *it = Some(number));
-        }
-    }
-    let mut waiting = Vec::from_iter(last);
-    waiting.sort_by_key(|(_, at)| Reverse(at.map_or(usize::MAX, |at| nights.len() - at)));
-    let rows = html! { @for (label, at) in waiting.iter().take(UNTESTED_MAX) { tr {
-        td { (label) }
-        td { @match at {
-            Some(at) => { (nights[*at].began) ", " (counted(nights.len() - 1 - at, "night")) " ago" },
-            None => "none in the recent nights",
+    let last_verdict = |label: &str| {
+        let is_verdict = |row: &Record| row.label == label && row.outcome.is_verdict();
+        nights.iter().rev().enumerate().find(|(_, night)| night.rows.iter().any(is_verdict))
+    };
+    let mut waiting: Vec<_> =
+        reasons.iter().map(|(label, reason)| (*label, reason, last_verdict(label))).collect();
+    waiting.sort_by_key(|(.., last)| Reverse(last.map_or(usize::MAX, |(ago, _)| ago)));
+    let rows = waiting.iter().map(|(label, reason, last)| {
+        html! { tr {
+            td { (label) }
+            td { (reason) }
+            td { @match last {
+                Some((ago, night)) => { (night.began) ", " (counted(ago, "night")) " ago" },
+                None => "none in the recent nights",
+            } }
         } }
-    } } };
-    let columns = [TableColumn::Prose("test"), TableColumn::Prose("last verdict")];
+    });
+    let rows: Vec<Html> = rows.collect();
+    let (first, more) = rows.split_at(rows.len().min(UNFOLDED_MAX));
+    let columns = ["test", "tonight", "last verdict"].map(TableColumn::Prose);
+    let table =
+        |label, rows: &[Html]| parts::table(label, &columns, &html! { @for row in rows { (row) } });
     html! {
         h2 { "Untested for longest" }
         @if waiting.is_empty() && summary.over.is_some() {
@@ -153,7 +172,11 @@ pub fn untested(summary: &Summary, nights: &[&PastNight]) -> Html {
                 @if summary.over.is_some() { "A longer time limit gives each its turn sooner." }
                 @else { "The nightly run is still running, or was interrupted." }
             }
-            (parts::table("Untested for longest", &columns, &rows))
+            (table("Untested for longest", first))
+            @if !more.is_empty() { details {
+                summary { (counted(more.len(), "more test")) }
+                (table("More untested tests", more))
+            } }
         }
     }
 }
