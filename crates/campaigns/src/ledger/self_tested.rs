@@ -1,11 +1,12 @@
 //! What a self-test has tested, so that a later nightly run can spare it.
 
 use serde::{Deserialize, Serialize};
+use targets::preflight::builds::Build;
 
 /// What a self-test has tested.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SelfTested {
-    /// The length and checksum of the tester's executable.
+    /// The hash of the tester's executable.
     pub binary: String,
     pub extent: SelfTestExtent,
 }
@@ -13,8 +14,8 @@ pub struct SelfTested {
 impl SelfTested {
     /// Returns `None` if the executable cannot be read.
     pub(crate) fn of_this_binary(extent: SelfTestExtent) -> Option<Self> {
-        let bytes = std::fs::read(targets::process::own_program::PATH).ok()?;
-        Some(Self { binary: format!("{}-{:08x}", bytes.len(), crc32fast::hash(&bytes)), extent })
+        let binary = Build::of_tester().sha256;
+        (!binary.is_empty()).then_some(Self { binary, extent })
     }
 }
 
