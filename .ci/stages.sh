@@ -37,6 +37,9 @@ tester() {
   "$target/debug/jepsen-tikv" "$@" --runs-dir "$scratch/$stage"
 }
 
+# Prints the files that match these pathspecs, apart from those of unlinted.txt.
+to_lint() { git ls-files --cached --others --exclude-standard -- "$@" | grep -vxFf .ci/unlinted.txt; }
+
 stage_format() { cargo fmt --all --check -- --color never; }
 
 stage_scripts() {
@@ -45,8 +48,11 @@ stage_scripts() {
     .cargo/runner bench/nights bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh
   shellcheck -s dash crates/targets/src/remote/kubernetes/launcher/tester.sh crates/targets/src/remote/shell/scripts/pods.sh
 
-  pyflakes3 tests/releases/record.py
-  mypy --cache-dir "$target/mypy" tests/releases/record.py
+  to_lint '*.py' | xargs pyflakes3
+  to_lint '*.py' | xargs mypy --cache-dir "$target/mypy"
+  if to_lint '*.java' '*.go' | grep -v '^clients/go/'; then
+    echo "no stage lints these files: add their linter to .ci/stages.sh" && exit 1
+  fi
 
   from_conda actionlint actionlint || from_go github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
   .ci/manual-workflow.sh >"$scratch/workflow-of-ci.md.yml"
@@ -68,16 +74,20 @@ stage_scripts() {
 }
 
 # The tools are installed next to a copy of the scripts, so that the sources get no node_modules.
-stage_javascript() (
-  explorer=crates/report/src/html/explorer
-  cp -r $explorer/lint "$scratch/javascript"
-  cp -r $explorer/scripts "$scratch/javascript"
-  cd "$scratch/javascript" || exit
-  npm ci --ignore-scripts --no-audit --no-fund
-  node_modules/.bin/tsc --checkJs
-  node_modules/.bin/eslint --max-warnings 0 scripts
-  node_modules/.bin/prettier --check scripts
-)
+# Each directory is checked on its own, because each page has its own globals.
+stage_javascript() {
+  local copy=$scratch/javascript directory
+  cp -r crates/report/src/html/explorer/lint "$copy"
+  npm ci --prefix "$copy" --ignore-scripts --no-audit --no-fund
+  for directory in $(to_lint '*.js' | xargs dirname | sort -u); do
+    echo "$directory"
+    rm -rf "$copy/scripts" && mkdir "$copy/scripts"
+    to_lint ":(glob)$directory/*.js" ":(glob)$directory/*.d.ts" | xargs cp -t "$copy/scripts"
+    env -C "$copy" node_modules/.bin/tsc --checkJs
+    env -C "$copy" node_modules/.bin/eslint --max-warnings 0 scripts
+    env -C "$copy" node_modules/.bin/prettier --check scripts
+  done
+}
 
 stage_dependencies() {
   cargo_tool cargo-deny
@@ -158,6 +168,8 @@ stage_end-to-end() {
 }
 
 stage_quick() { cargo test --workspace; }
+
+stage_parquet() { cargo test --locked --features parquet --lib --test program parquet; }
 
 stage_self-test() { tester self-test --quick --jobs $(($(nproc) * 2)) --seed 1; }
 

@@ -40,9 +40,12 @@ submit() {
   timeout --foreground 20m sbatch --wait "--export=ALL,SEED=$1,SHARDS=2" "--array=$2" "--output=$log" --open-mode=append shards.sbatch
 }
 
+# Prints the path of one of Slurm's programs. Debian 12 gives them a suffix.
+daemon() { command -v "$1-wlm" || command -v "$1"; }
+
 start_slurm() {
   local stepd plugins
-  stepd=$(command -v slurmstepd-wlm)
+  stepd=$(daemon slurmstepd)
   plugins=$(echo "${stepd%/sbin/*}"/lib/*/slurm-wlm)
   log=$PWD/slurm.log
   export SLURM_CONF=$PWD/slurm.conf LD_LIBRARY_PATH=$plugins:${plugins%/*}
@@ -68,8 +71,8 @@ END
   mkdir -m 755 /run/munge
   (umask 077 && head -c 128 /dev/urandom >/run/munge/key)
   exits 0 munged --key-file /run/munge/key --log-file /run/munge/log --seed-file /run/munge/seed
-  slurmctld-wlm -D >>"$log" 2>&1 &
-  slurmd-wlm -D -d "$stepd" >>"$log" 2>&1 &
+  "$(daemon slurmctld)" -D >>"$log" 2>&1 &
+  "$(daemon slurmd)" -D -d "$stepd" >>"$log" 2>&1 &
   for _ in $(seq 60); do
     [ "$(sinfo --noheader --format %t 2>>"$log")" != idle ] || return 0
     sleep 1

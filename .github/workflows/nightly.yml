@@ -1,4 +1,5 @@
-# Every night: the default search on the embedded cluster, and on real TiKV through tiup, stable and nightly; and the fuzz targets.
+# Every night: the default search on the embedded cluster, and on real TiKV through tiup, stable and nightly;
+# the optional stages of .ci/run; and the fuzz targets.
 # docs/ci.md explains it.
 name: nightly
 
@@ -162,6 +163,84 @@ jobs:
           # A release has no failpoints. Variables go through env, because sudo-rs ignores --preserve-env.
           sudo env "PATH=$PATH" "HOME=$HOME" "TIKV_SERVER=$TIKV_SERVER" "PD_SERVER=$PD_SERVER" \
             TESTS='not test(failpoints::)' .ci/run real-tikv
+
+  # The rest of that suite, on a release that is built with failpoints.
+  failpoints:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    env:
+      VERSION: v8.5.7
+    steps:
+      - uses: actions/checkout@v7
+      - name: Rust
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-nextest@0.9.155
+      - uses: ./.github/toolchains
+      - name: TiKV and PD
+        env:
+          # TiKV's gRPC does not compile with GCC 13.
+          CC: gcc-12
+          CXX: g++-12
+        run: |
+          sudo apt-get update && sudo apt-get install -y cmake protobuf-compiler
+          git clone --depth 1 --branch "$VERSION" https://github.com/tikv/tikv "$HOME/tikv"
+          FAIL_POINT=1 make -C "$HOME/tikv" release
+          mv "$HOME/tikv/target/release/tikv-server" "$HOME" && rm -rf "$HOME/tikv"
+          curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
+          "$HOME/.tiup/bin/tiup" install "pd:$VERSION"
+      - name: The suite
+        run: |
+          PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
+          sudo env "PATH=$PATH" "HOME=$HOME" "TIKV_SERVER=$HOME/tikv-server" "PD_SERVER=$PD_SERVER" \
+            TESTS='test(failpoints::)' .ci/run real-tikv
+
+  # Faults on the stable release in pods (docs/testing.md).
+  kubernetes:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - name: Rust
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-nextest@0.9.155
+      - name: micromamba
+        run: curl -fsSL https://micro.mamba.pm/api/micromamba/linux-64/latest | sudo tar -xj -C /usr/local bin/micromamba
+      - name: TiKV and PD
+        run: |
+          curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
+          "$HOME/.tiup/bin/tiup" install tikv pd
+      - name: The test bed
+        run: |
+          TIKV_SERVER=$(find "$HOME/.tiup/components/tikv" -name tikv-server)
+          PD_SERVER=$(find "$HOME/.tiup/components/pd" -name pd-server)
+          sudo env "PATH=$PATH" "HOME=$HOME" "TIKV_SERVER=$TIKV_SERVER" "PD_SERVER=$PD_SERVER" .ci/run kubernetes
+
+  # The templates under act and Slurm (docs/testing.md).
+  engines:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - name: Rust
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
+      - name: micromamba
+        run: curl -fsSL https://micro.mamba.pm/api/micromamba/linux-64/latest | sudo tar -xj -C /usr/local bin/micromamba
+      - name: The templates
+        run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run engines
+
+  # The feature that release archives have, and other builds lack.
+  parquet:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - name: Rust
+        run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
+      - run: .ci/run parquet
 
   # The part of the long tier that a change need not wait for (.ci/nightly-tests.txt).
   slow-tests:

@@ -198,6 +198,8 @@ fn workflows_pin_their_runners_and_do_not_rely_on_sudo_for_variables() {
         ("nightly", "slow-tests", "JAVA_HOME="),
         ("nightly", "real-binaries", "/tikv/tikv-server\n"),
         ("nightly", "real-binaries", "/pd/pd-server\n"),
+        ("nightly", "kubernetes", "/tikv/tikv-server\n"),
+        ("nightly", "failpoints", "/pd/pd-server\n"),
     ] {
         let mut runner = Runner::new();
         runner.mock("sudo", "[ \"$1\" = env ] && exec env -i \"$@\"");

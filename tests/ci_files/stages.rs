@@ -38,6 +38,19 @@ fn a_failed_test_terminates_the_background_stages() {
 }
 
 #[test]
+fn some_workflow_runs_each_optional_stage() {
+    let (script, workflow) = (source(".ci/run"), source(".github/workflows/nightly.yml"));
+    let optional = script.lines().find_map(|it| it.strip_prefix("OPTIONAL=(")?.strip_suffix(')'));
+    // `lints` only stands for two required stages.
+    for stage in optional.expect("a list").split(' ').filter(|it| *it != "lints") {
+        assert!(workflow.contains(&format!(" .ci/run {stage}\n")), "{stage}");
+    }
+    for filter in ["'test(failpoints::)'", "'not test(failpoints::)'"] {
+        assert!(workflow.contains(&format!("TESTS={filter} .ci/run real-tikv")), "{filter}");
+    }
+}
+
+#[test]
 fn the_nightly_workflow_runs_the_listed_tests_and_none_is_of_a_release() {
     let steps = steps(&source(".github/workflows/nightly.yml"), "slow-tests");
     let mut scripts = steps.iter().filter_map(|it| it["run"].as_str());
