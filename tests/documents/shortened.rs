@@ -160,6 +160,13 @@ pub fn tested_elsewhere(command: &str) -> Option<&'static str> {
         "test" if given("--interleave") && given("binaries") => {
             Some("tests/real_tikv runs it on real TiKV, and tests/interleavings.rs without it")
         }
+        // The stand-in for PD lacks the settings that these change.
+        "test" if given("admin") => Some("tests/real_tikv/admin.rs runs it on real TiKV"),
+        "fuzz" if given("rounds") => Some("tests/real_tikv/rounds.rs runs it on real TiKV"),
+        // Its exit code depends on whether it meets one of the library's known bugs in time.
+        "test" if given("--interleave") && given("tikv-client") => {
+            Some("tests/client_programs/interleavings.rs runs it until it finds one")
+        }
         "test" if given("--recovery-max") => {
             Some("a baseline cannot be shortened; tests/experiments.rs has runs with bounds")
         }

@@ -24,6 +24,7 @@ mod majorities;
 mod options;
 mod plans;
 mod raw_sequences;
+mod rounds;
 
 pub use execution::{binary, kept_on_failure};
 

@@ -57,6 +57,7 @@ const TIKV_KEYS: &[&str] = &[
     "raftstore.store-io-pool-size",
     "raftstore.store-pool-size",
     "raftstore.max-peer-down-duration",
+    "pessimistic-txn.wake-up-delay-duration",
     "cdc.min-ts-interval",
     "gc.enable-compaction-filter",
     "gc.ratio-threshold",
