@@ -153,6 +153,8 @@ runs:
         SEED: ${{ inputs.seed }}
         FLAGS: ${{ inputs.flags }}
         OUT: ${{ inputs.out }}
+        # A cache lacks the archives of a cancelled run, so that run must not resume.
+        JEPSEN_TIKV_FRESH: "true"
       run: |
         set -f
         # A cancellation or timeout signals only this shell: SIGINT, SIGTERM 7.5 s later, and then SIGKILL.

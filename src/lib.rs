@@ -100,17 +100,17 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::InternalPd(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::InternalRun(args) => running::internal_run::command(&args),
         cli::Command::InternalRuns(args) => running::internal_run::many(&args),
-        cli::Command::TargetCheck(args) => preflight::target_check::command(&args),
+        cli::Command::TargetCheck(mut args) => preflight::target_check::command(&mut args),
         cli::Command::InternalStore(args) => Ok(args.run().map(|()| Exit::Valid)?),
         cli::Command::SelfTest(args) if args.short => {
             ending(campaigns::self_test::short(&args.self_test()?))
         }
         cli::Command::SelfTest(args) => ending(campaigns::self_test::command(&args.self_test()?)),
-        cli::Command::Test(args) => commands::test::command(&args),
+        cli::Command::Test(mut args) => commands::test::command(&mut args),
         cli::Command::BenchRecording(args) => {
             running::recording_cost::command(args.plan(args.config()?)?, &args.runs_dir)
         }
-        cli::Command::Plan(args) => args.run(),
+        cli::Command::Plan(mut args) => args.run(),
         cli::Command::When(args) => ending(campaigns::when::command(&args.search()?)),
         cli::Command::Bisect(args) => args.run(),
         cli::Command::Verify(args) => results::verify::command(&args),
@@ -127,7 +127,7 @@ fn dispatch(command: cli::Command) -> Result<Exit, Failure> {
         cli::Command::Man(args) => catalogues::shell::man(&args),
         cli::Command::Coverage(args) => results::coverage::command(&args),
         cli::Command::Nightly(args) => commands::searching::nightly(&args),
-        cli::Command::Monitor(args) => running::monitor::command(&args),
+        cli::Command::Monitor(mut args) => running::monitor::command(&mut args),
         cli::Command::Minimize(args) => results::minimize::command(&args),
         cli::Command::Report(args) => results::report::command(&args),
         cli::Command::Serve(args) => results::serve::command(&args),

@@ -50,15 +50,15 @@ fn real_programs_are_started_with_it() {
 
 #[test]
 #[ignore = "long: runs real clusters"]
-fn a_running_cluster_must_speak_the_version_of_the_run() {
+fn a_run_takes_the_version_of_an_attached_cluster_and_rejects_another() {
     let place = Place::new();
     let cluster = Cluster::up("--kv 3 --api-version 2");
     let pd = &cluster.pd;
     let test = format!(
         "test --target attach --pd {pd} --nemesis none --keys 50 --rate 50 --concurrency 4"
     );
-    let (refused, why) = place.run(&test);
-    let (kept, run) = place.run_until(&format!("{test} --api-version 2 --keep-keys"), is_tested);
+    let (refused, why) = place.run(&format!("{test} --api-version 1"));
+    let (kept, run) = place.run_until(&format!("{test} --keep-keys"), is_tested);
     let (_, counted) = cluster.place.run("count --tag test --api-version 2 --prefix jepsen-tikv/");
     let (uncounted, why_not) = cluster.place.run("count --tag test");
     let (again, deleted) =
@@ -69,6 +69,7 @@ fn a_running_cluster_must_speak_the_version_of_the_run() {
         assert_snapshot!(format!("{name}_with_another_version"), excerpt::error(&why));
     }
     assert_eq!(kept, Some(0), "{run}");
+    assert!(run.contains("--api-version 2"), "{run}");
     // All keys, and the one that is put after the faults.
     assert_eq!(counted.trim(), "51");
     assert_eq!(again, Some(0), "{deleted}");

@@ -8,7 +8,10 @@
 //! one before.
 
 use crate::{
-    cli::{RUNS_TRIED, TestArgs, flags::watching},
+    cli::{
+        RUNS_TRIED, TestArgs,
+        flags::{cluster_needs::survey_adapting, watching},
+    },
     commands::foreground,
     failure::{Exit, Failure, ending},
 };
@@ -39,12 +42,12 @@ pub struct UserRun<'a> {
 }
 
 /// Draws a plan from the flags, and runs it.
-pub fn command(args: &TestArgs) -> Result<Exit, Failure> {
+pub fn command(args: &mut TestArgs) -> Result<Exit, Failure> {
     if let Some(part_ms) = args.rotate_keys {
         return command_in_parts(args, part_ms);
     }
+    let (config, survey) = survey_adapting(args.config()?, survey, |need| args.adapt_to(need))?;
     let request = args.request()?;
-    let (config, survey) = survey(args.config()?)?;
     // Fitting can lengthen the faults, which may leave no time for one that the user named. So each
     // candidate seed is evaluated with the fitted lengths.
     let preview = |drawn: &Plan| Ok(vec![pace::fit_lengths(drawn, &survey)?]);
@@ -112,11 +115,11 @@ fn print_next_commands(directory: &RunDirectory, from: Option<&Path>) {
 }
 
 /// `test --rotate-keys`: one long run in parts, each of which is checked at its end.
-fn command_in_parts(args: &TestArgs, part_ms: u64) -> Result<Exit, Failure> {
-    let request = args.request()?;
+fn command_in_parts(args: &mut TestArgs, part_ms: u64) -> Result<Exit, Failure> {
     let mut config = args.config()?;
     parts::prepare(&mut config, part_ms)?;
-    let (config, survey) = survey(config)?;
+    let (config, survey) = survey_adapting(config, survey, |need| args.adapt_to(need))?;
+    let request = args.request()?;
     let parts_of = |whole: &Plan| parts::plans(whole, part_ms);
     let preview = |drawn: &Plan| {
         let first_parts = parts_of(&pace::fit_lengths(drawn, &survey)?).take(RUNS_TRIED);

@@ -129,6 +129,7 @@ impl From<UnderTestError> for Failure {
             | E::MissingPrerequisite(_)
             | E::Unsuited(_)
             | E::OtherApi(_)
+            | E::HasTransactions(_)
             | E::NoStateDirectory => Exit::Usage,
             E::Certificates(_) => Exit::NoInput,
             E::Unexpected(_) | E::System(_) | E::Task(_) | E::Json(_) => Exit::Software,

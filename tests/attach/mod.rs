@@ -31,18 +31,17 @@ fn assert_rejected(bystander: &Bystander, line: &str, advised_workload: &str) {
 /// Runs the commands that work with either API, then again with a workload of the other API.
 fn every_command(bystander: &Bystander, fitting: &str, other: &str) {
     let file = |name: &str| bystander.place.0.path().join(name);
-    let commands = |workload: &str| {
+    let commands = |workload: &str, flag: &str| {
         let profile = format!("workloads = ['{workload}']\n{PROFILE}");
         fs::write(file("fuzz.toml"), profile).expect("written");
         [
-            format!(
-                "test ATTACH {SMALL} --workload {workload} --regions 3 --nemesis none --time 2"
-            ),
-            format!("monitor ATTACH --workload {workload} --concurrency 1 --part 9 --parts 1"),
+            format!("test ATTACH {SMALL} {flag} --regions 3 --nemesis none --time 2"),
+            format!("monitor ATTACH {flag} --concurrency 1 --part 9 --parts 1"),
             "fuzz ATTACH --fuzz-profile fuzz.toml --runs 1 --seed 1".to_owned(),
         ]
     };
-    let [test, monitor, fuzz] = commands(fitting);
+    // Without --workload, `test` and `monitor` choose one that fits.
+    let [test, monitor, fuzz] = commands(fitting, "");
     assert!(bystander.run(&test, 0).contains("merged back 2 region splits"));
     let plan = fs::read_to_string(bystander.place.latest().join("plan.json")).expect("a plan");
     bystander.run("replay runs/latest PD --allow-faults", 0);
@@ -51,7 +50,7 @@ fn every_command(bystander: &Bystander, fitting: &str, other: &str) {
     bystander.run(&fuzz, 0);
     bystander.run("target-check ATTACH", 0);
 
-    for line in commands(other) {
+    for line in commands(other, &format!("--workload {other}")) {
         assert_rejected(bystander, &line, fitting);
     }
     let mut plan: serde_json::Value = serde_json::from_str(&plan).expect("JSON");

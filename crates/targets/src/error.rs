@@ -19,7 +19,10 @@ pub enum UnderTestError {
     Unsuited(String),
     /// The cluster uses another version of TiKV's API.
     #[error("the cluster uses version {0}")]
-    OtherApi(&'static str),
+    OtherApi(SpokenApi),
+    /// The cluster holds transactional data, which raw keys would harm.
+    #[error("{0}")]
+    HasTransactions(String),
     /// The certificates cannot be read.
     #[error(transparent)]
     Certificates(#[from] client::SecurityError),
@@ -80,4 +83,16 @@ pub enum UnderTestError {
     /// A file of a run cannot be written.
     #[error(transparent)]
     RunDirectory(#[from] run_directory::RunDirectoryError),
+}
+
+/// The version of TiKV's API that a cluster turned out to have, with advice on flags.
+#[derive(Debug, Clone, Copy, thiserror::Error)]
+#[expect(missing_docs, reason = "the messages explain them")]
+pub enum SpokenApi {
+    #[error("1 of TiKV's API: omit --api-version")]
+    V1,
+    #[error("1 of TiKV's API with TTL, which has no transactions: use --workload register")]
+    V1WithTtl,
+    #[error("2 of TiKV's API: add --api-version 2")]
+    V2,
 }

@@ -18,7 +18,7 @@ pub mod shared;
 pub mod under_test;
 pub mod undo;
 
-pub use error::UnderTestError;
+pub use error::{SpokenApi, UnderTestError};
 pub use kinds::deployment::Deployment;
 pub use under_test::client_programs::client_process_id;
 

@@ -1,5 +1,6 @@
 //! The groups of flags that several commands share.
 
+pub mod cluster_needs;
 pub mod ending;
 pub mod kubernetes;
 pub mod liveness;

@@ -27,7 +27,8 @@ pub struct ShapeArgs {
     /// With another number than 3, pause-two only pauses two followers, and is not the standard test.
     #[arg(long, value_name = "N")]
     pub replicas: Option<u32>,
-    /// Number of regions that the workload's keys are split into [default: 1; 4 in the standard test]
+    /// Number of regions that the workload's keys are split into [default: 1; 4 in the standard
+    /// test; 3 for the workload table, unless attached]
     #[arg(long, value_name = "N", hide_short_help = true)]
     pub regions: Option<u32>,
     /// Split a region whenever it has more keys than this
@@ -40,7 +41,8 @@ pub struct ShapeArgs {
     // Without the flag, the server settings decide.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub enable_ttl: bool,
-    /// TiKV API version (storage.api-version) [default: that of --tikv-config, or 1]
+    /// TiKV API version (storage.api-version) [default: that of --tikv-config or of an attached
+    /// cluster, or 1]
     ///
     /// With version 2, keys are in the DEFAULT keyspace and values may have a TTL.
     #[arg(long, value_name = "VERSION", value_enum)]

@@ -200,7 +200,7 @@ fn an_option_at_its_default_gives_the_same_test() {
     });
     let derived = "--replicas 3, --workload ycsb-a, --keys 10000, --idle-clients 4, --atomic off, \
                    --api-version 1, --pd-count 1, --regions 4, --zones 0, --nemesis-interval 3, \
-                   --fault-length 300ms..4s";
+                   --fault-length 300ms..4s, --op-timeout 2, --boundary-values off";
     let stored = |line: &str| {
         let parsed = parse_from(words(&format!("jepsen-tikv {line} --seed 1")));
         let plan = match parsed.expect(line).command {
@@ -222,6 +222,37 @@ fn an_option_at_its_default_gives_the_same_test() {
         for flag in own {
             assert_eq!(stored(&format!("{command} {flag}")), usual, "{command} {flag}");
         }
+    }
+}
+
+#[test]
+fn defaults_follow_the_workload_and_the_build_and_a_flag_overrides_them() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let server = dir.path().join("debug/tikv-server");
+    fs::create_dir(dir.path().join("debug")).expect("a directory");
+    std::os::unix::fs::symlink("/bin/false", &server).expect("a link");
+    let debug =
+        format!("--target binaries --tikv-server {} --pd-server /bin/false", server.display());
+    // The flags, and then the boundary values, the timeout and the regions that they give.
+    for (target, flags, expected) in [
+        (REAL, "--workload register", (true, 2_000, 1)),
+        (REAL, "--workload register --boundary-values off", (false, 2_000, 1)),
+        (REAL, "--workload register --p99-max 1s", (false, 2_000, 1)),
+        (REAL, "--workload bank", (false, 2_000, 1)),
+        ("", "--workload register", (false, 2_000, 1)),
+        ("", "--workload register --client-command worker", (true, 2_000, 1)),
+        (&debug, "", (false, 5_000, 4)),
+        (&debug, "--op-timeout 2", (false, 2_000, 4)),
+        ("", "--workload table", (false, 2_000, 3)),
+        ("", "--workload table --regions 1", (false, 2_000, 1)),
+        (ATTACH, "--workload table", (false, 2_000, 1)),
+    ] {
+        let plan = plan_of_test(&words(&format!("{target} {flags}")), 1);
+        let Config { workload, cluster, .. } = &plan.config;
+        let chosen = (workload.boundary_values, workload.op_timeout_ms, cluster.regions);
+        assert_eq!(chosen, expected, "{target} {flags}");
+        let printed = words(&plan.command_line().expect("a command"));
+        assert_eq!(plan_of_test(&printed[2..], 0).config, plan.config, "{target} {flags}");
     }
 }
 

@@ -49,6 +49,7 @@ const SAMPLES: &[(&str, &str, Kept)] = &[
     ("--allow-mixed-apis", ATTACH, InExecution),
     ("--async-commit", BANK, InFile),
     ("--atomic on", "", InFile),
+    ("--boundary-values", "", InFile),
     ("--ca other", TLS, InFile),
     ("--cert other", TLS, InFile),
     ("--change-feed", "--target attach --pd 127.0.0.1:1 --allow-faults --workload bank", InFile),

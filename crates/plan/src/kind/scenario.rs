@@ -7,6 +7,10 @@ use crate::{Plan, PlanError, config::Config, faults::possible};
 use cluster_settings::profile::Profile;
 use nemesis::Deck;
 
+/// The timeout of a step with the profile `fast`, and with TiKV's default timers.
+const FAST_PATIENCE_MS: u64 = 60_000;
+const SLOW_PATIENCE_MS: u64 = 300_000;
+
 impl ScenarioName {
     /// The scenario's name on the command line and in a history.
     pub fn name(self) -> &'static str {
@@ -34,16 +38,15 @@ impl ScenarioConfig {
             wait: true,
             gap_max_ms: 1_000,
             ops_back_percent: 80,
-            patience_ms: Self::usual_patience_ms(Profile::Fast),
+            patience_ms: FAST_PATIENCE_MS,
         }
     }
 
-    /// The default of `patience_ms`.
-    pub fn usual_patience_ms(profile: Profile) -> u64 {
-        match profile {
-            Profile::Fast => 60_000,
-            Profile::Tikv => 300_000,
-        }
+    /// The default of `patience_ms`. No profile shortens the timers of an attached cluster.
+    pub fn usual_patience_ms(config: &Config) -> u64 {
+        let is_fast =
+            config.cluster.profile == Profile::Fast && !config.target.capabilities().shared;
+        if is_fast { FAST_PATIENCE_MS } else { SLOW_PATIENCE_MS }
     }
 }
 

@@ -7,13 +7,15 @@ use super::{
 };
 use crate::{
     Plan,
-    config::{ClusterShape, Config, DefectSpec, DiskMode, NetworkMode},
+    config::{ClusterShape, Config, DefectSpec, DiskMode, NetworkMode, WorkloadName},
 };
 use nemesis::Family;
 use serde_json::Value;
 
 /// With this many regions on six stores, most pauses hit a leader and followers at once.
 const STANDARD_REGIONS: u32 = 4;
+/// With these, most transactions of the workload `table` span regions, and so do its scans.
+const TABLE_REGIONS: u32 = 3;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     field!("--stores", config.cluster.stores, goal::none),
@@ -23,6 +25,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--pd-count", config.cluster.pds, goal::none)
     },
     Declaration {
+        default: regions,
         standard_default: |plan| {
             let has_keys = plan.config.workload.keys >= STANDARD_REGIONS.into();
             when(plan.has_chasers() && has_keys, STANDARD_REGIONS)
@@ -99,6 +102,14 @@ fn replicas(plan: &Plan) -> Option<Value> {
     let stores = plan.config.cluster.stores;
     when(!plan.traits().runs_workload(), stores)
         .or(when(plan.is_standard_test(), ClusterShape::default().replicas.min(stores)))
+}
+
+fn regions(plan: &Plan) -> Option<Value> {
+    let Config { target, workload, .. } = &plan.config;
+    let is_table = workload.name == WorkloadName::Table && !plan.traits().has_clients_per_region;
+    // On an attached cluster, a split needs the user's consent.
+    let can_split = !target.capabilities().shared && workload.keys >= TABLE_REGIONS.into();
+    when(is_table && can_split, TABLE_REGIONS)
 }
 
 pub(super) fn in_simulation(plan: &Plan) -> Option<String> {

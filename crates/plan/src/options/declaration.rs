@@ -50,6 +50,8 @@ pub(super) enum Form {
     /// A number with this unit.
     Unit(&'static str),
     OnOrOff,
+    /// A switch that takes the value `off`, because it can be on by default.
+    SwitchOrOff,
     /// A list, with the flag before each entry.
     Repeated,
 }
@@ -195,6 +197,7 @@ impl Form {
         let text = |it: &Value| it.as_str().map_or_else(|| it.to_string(), str::to_owned);
         let argument = match (self, value) {
             (Self::OnOrOff, Value::Bool(is_on)) => (if *is_on { "on" } else { "off" }).into(),
+            (Self::SwitchOrOff, Value::Bool(false)) => "off".into(),
             (_, Value::Null | Value::Bool(false)) => return Vec::new(),
             (_, Value::Bool(true)) => return vec![None],
             (_, Value::Array(all)) if all.is_empty() => return Vec::new(),

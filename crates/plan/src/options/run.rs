@@ -73,7 +73,7 @@ pub(super) const SCENARIO: &[Declaration] = &[
         ..Declaration::read_by("--gap-max", |plan| scripted(plan, |it| it.gap_max_ms))
     },
     Declaration {
-        default: |plan| Some(json!(ScenarioConfig::usual_patience_ms(plan.config.cluster.profile))),
+        default: |plan| Some(json!(ScenarioConfig::usual_patience_ms(&plan.config))),
         form: Form::Time,
         ..Declaration::read_by("--patience", |plan| scripted(plan, |it| it.patience_ms))
     },

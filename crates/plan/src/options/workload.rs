@@ -8,13 +8,15 @@ use super::{
 use crate::{
     Plan,
     config::{
-        ATTACHED_PREFIX, ClientName, Lie, OperationName, OperationWeights, ReplicaRead, Transport,
+        ATTACHED_PREFIX, ClientName, Config, Lie, OperationName, OperationWeights, ReplicaRead,
+        Transport,
     },
     workload::read_paths::ATTACHED_TABLE,
 };
 use findings::Topic;
 use nemesis::Verb;
 use serde_json::json;
+use std::path::Path;
 
 /// The standard test's operations per simulated second. A simulation's cost grows with its
 /// operations, and what it finds with its faults.
@@ -22,6 +24,8 @@ const SIMULATED_RATE: u64 = 200;
 /// The keys and the operations per second of a region that has clients of its own.
 const KEYS_PER_REGION: u64 = 16;
 const RATE_PER_REGION: u64 = 8;
+/// An unoptimised TiKV responds slowly.
+const DEBUG_BUILD_TIMEOUT_MS: u64 = 5_000;
 
 pub(super) const OPTIONS: &[Declaration] = &[
     Declaration {
@@ -54,8 +58,12 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--value-bytes", config.workload.value_bytes, goal::none)
     },
     Declaration {
+        default: |plan| when(wants_boundary_values(plan), true),
         moot: has_lists,
-        ..field!("--boundary-values", config.workload.boundary_values, goal::traffic)
+        form: Form::SwitchOrOff,
+        ..field!("--boundary-values", config.workload.boundary_values, |it, plan| {
+            it.goal(plan, Evidence::Traffic).only_if(plan.config.workload.boundary_values)
+        })
     },
     Declaration {
         needs_trust: true,
@@ -141,6 +149,7 @@ pub(super) const OPTIONS: &[Declaration] = &[
         ..field!("--rate", config.workload.rate, goal::none)
     },
     Declaration {
+        default: |plan| when(has_debug_build(plan), DEBUG_BUILD_TIMEOUT_MS),
         moot: |plan| left_to_episodes(plan).filter(|_| !plan.traits().records_operations),
         form: Form::Time,
         ..field!("--op-timeout", config.workload.op_timeout_ms, goal::none)
@@ -179,6 +188,22 @@ fn without_writes_to_lie_about(plan: &Plan) -> Option<String> {
 
 fn has_lists(plan: &Plan) -> Option<String> {
     because(plan.config.workload.name.spec().lists, "the elements of lists stay short")
+}
+
+/// Without boundary values, no scan would reach its limit. They are left out where the subject is
+/// the tester itself, and where a bound on latency needs requests of an even size.
+fn wants_boundary_values(plan: &Plan) -> bool {
+    let Config { target, workload, liveness, .. } = &plan.config;
+    let has_scans = workload.name.spec().weighted_operations && plan.traits().runs_workload();
+    let is_real = target.capabilities().real_tikv || workload.client_command.is_some();
+    has_scans && is_real && workload.lie.is_none() && !liveness.has_service_bounds()
+}
+
+/// Both `cargo build` and `make build` write to a directory named `debug`. The server's `--version`
+/// has the profile only after the latter.
+fn has_debug_build(plan: &Plan) -> bool {
+    let directory = plan.config.target.tikv_server().and_then(Path::parent);
+    directory.is_some_and(|directory| directory.ends_with("debug"))
 }
 
 fn per_region(plan: &Plan, each: u64) -> Option<u64> {

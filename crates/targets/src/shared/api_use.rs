@@ -56,9 +56,13 @@ impl SharedCluster {
                     "It already mixes both APIs ({evidence}); docs/attach.md explains the repair"
                 ),
             };
-            Err(UnderTestError::Unsuited(format!(
+            let sentence = format!(
                 "this API v1 cluster {problem}. Nothing was written. {advice}. --allow-mixed-apis skips this check"
-            )))
+            );
+            Err(match mode {
+                KeyMode::Raw => UnderTestError::HasTransactions(sentence),
+                KeyMode::Transactional => UnderTestError::Unsuited(sentence),
+            })
         }
         .boxed()
     }

@@ -1,11 +1,18 @@
 //! The flags of `target-check`.
 
 use crate::{
-    cli::flags::{shape::ShapeArgs, target::TargetArgs},
+    cli::flags::{
+        cluster_needs::{Need, fill},
+        shape::ShapeArgs,
+        target::TargetArgs,
+    },
     failure::{Exit, Failure},
 };
 use clap::Args;
-use plan::{Plan, config::Config};
+use plan::{
+    Plan,
+    config::{ApiVersion, Config},
+};
 use std::path::PathBuf;
 
 /// The flags of `target-check`.
@@ -42,5 +49,15 @@ impl TargetCheckArgs {
             Some(option) => Err(option.into()),
             None => Ok(config),
         }
+    }
+
+    /// Sets the API version of an attached cluster, unless the user has. Returns the new
+    /// configuration. The check itself chooses between raw and transactional keys.
+    pub fn adapt_to(&mut self, need: Need) -> Option<Config> {
+        match need {
+            Need::ApiV2 => fill(&mut self.shape.api_version, ApiVersion::V2)?,
+            Need::Transactions => return None,
+        }
+        self.config().ok()
     }
 }

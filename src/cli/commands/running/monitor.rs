@@ -1,10 +1,16 @@
 //! The flags of `monitor`.
 
 use crate::{
-    cli::{flags::target::TargetArgs, parse_ms},
+    cli::{
+        flags::{
+            cluster_needs::{Need, fill},
+            target::TargetArgs,
+        },
+        parse_ms,
+    },
     failure::{Exit, Failure},
 };
-use clap::{Args, ValueEnum};
+use clap::Args;
 use plan::config::{
     ApiVersion, ClientName, ClusterShape, Config, NemesisConfig, WorkloadConfig, WorkloadName,
 };
@@ -17,12 +23,12 @@ pub struct MonitorArgs {
     /// The cluster
     #[command(flatten)]
     pub target: TargetArgs,
-    /// The workload; a TiDB cluster needs a transactional one, such as bank
-    #[arg(long, value_enum, default_value = "register")]
-    pub workload: WorkloadName,
-    /// TiKV API version of the cluster
-    #[arg(long, value_name = "VERSION", value_enum, default_value = "1")]
-    pub api_version: ApiVersion,
+    /// The workload [default: register; bank on a cluster with transactional data]
+    #[arg(long, value_enum)]
+    pub workload: Option<WorkloadName>,
+    /// TiKV API version [default: the cluster's]
+    #[arg(long, value_name = "VERSION", value_enum)]
+    pub api_version: Option<ApiVersion>,
     /// Number of clients; each runs about one operation per second
     #[arg(long, value_name = "N", default_value_t = 4)]
     pub concurrency: u32,
@@ -30,9 +36,8 @@ pub struct MonitorArgs {
     #[arg(long, value_name = "N", default_value_t = 5)]
     pub keys: u64,
     /// The client [default: tikv-client; direct for transactions]
-    #[arg(long, value_enum, default_value = "tikv-client", hide_default_value = true)]
-    #[arg(default_value_ifs = direct_for_transactions())]
-    pub client: ClientName,
+    #[arg(long, value_enum)]
+    pub client: Option<ClientName>,
     /// Duration of one part, after which the keys are counted, checked and replaced
     #[arg(long, value_name = "TIME", default_value = "10m", value_parser = parse_ms)]
     pub part: u64,
@@ -50,12 +55,6 @@ pub struct MonitorArgs {
     pub dir: PathBuf,
 }
 
-/// The conditional defaults of `--client`, which are those of `test`.
-fn direct_for_transactions() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
-    let transactional = WorkloadName::value_variants().iter().filter(|it| it.is_transactional());
-    transactional.map(|workload| ("workload", workload.name(), "direct"))
-}
-
 impl MonitorArgs {
     /// Returns the checked configuration of a part.
     pub fn config(&self) -> Result<Config, Failure> {
@@ -66,15 +65,18 @@ impl MonitorArgs {
             ));
         }
         let defaults = Config::default();
-        let name = self.workload;
+        let name = self.workload.unwrap_or(WorkloadName::Register);
+        let client =
+            if name.is_transactional() { ClientName::Direct } else { ClientName::TikvClient };
+        let api_version = self.api_version.unwrap_or_default();
         let config = Config {
             name: "monitor".into(),
             target,
-            cluster: ClusterShape { api_version: self.api_version, ..defaults.cluster },
+            cluster: ClusterShape { api_version, ..defaults.cluster },
             workload: WorkloadConfig {
                 name,
                 keys: self.keys,
-                client: self.client,
+                client: self.client.unwrap_or(client),
                 atomic: name.atomic(),
                 prefix: self.target.prefix()?,
                 concurrency: self.concurrency,
@@ -88,5 +90,14 @@ impl MonitorArgs {
         };
         config.check()?;
         Ok(config)
+    }
+
+    /// Sets the flag that the cluster needs, unless the user has. Returns the new configuration.
+    pub fn adapt_to(&mut self, need: Need) -> Option<Config> {
+        match need {
+            Need::ApiV2 => fill(&mut self.api_version, ApiVersion::V2)?,
+            Need::Transactions => fill(&mut self.workload, WorkloadName::Bank)?,
+        }
+        self.config().ok()
     }
 }

@@ -1,7 +1,7 @@
 //! The flags of `plan` and its subcommands.
 
 use crate::{
-    cli::TestArgs,
+    cli::{TestArgs, flags::cluster_needs::survey_adapting},
     failure::{Exit, Failure},
 };
 use clap::{Args, Subcommand};
@@ -34,10 +34,10 @@ pub enum PlanCommand {
 
 impl PlanArgs {
     /// Runs the command: prints a file's contents, or one sentence.
-    pub fn run(&self) -> Result<Exit, Failure> {
-        let printed = match &self.command {
+    pub fn run(&mut self) -> Result<Exit, Failure> {
+        let printed = match &mut self.command {
             PlanCommand::Draw(test) => {
-                let config = surveyed(test.config()?)?;
+                let config = survey_adapting(test.config()?, surveyed, |need| test.adapt_to(need))?;
                 let plan =
                     test.tested_plan(&test.request()?, &config, |it| Ok(vec![it.clone()]))?;
                 test.warn_of_single_fault(&plan);

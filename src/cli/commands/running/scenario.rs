@@ -46,7 +46,8 @@ pub struct ScenarioArgs {
     #[arg(long, value_name = "TIME", default_value = built_in("--window"), value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub window: u64,
-    /// Timeout of one cluster step, such as a leader election [default: 60, profile tikv: 300]
+    /// Timeout of one cluster step, such as a leader election [default: 60; attached or with profile
+    /// tikv: 300]
     #[arg(long, value_name = "TIME", value_parser = parse_ms)]
     #[arg(hide_short_help = true)]
     pub patience: Option<u64>,
@@ -69,10 +70,10 @@ pub struct ScenarioArgs {
     /// Operations per second across all clients [default: unlimited]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub rate: Option<u64>,
-    /// Timeout of one operation (seconds, or with a unit: 500ms)
-    #[arg(long, default_value = built_in("--op-timeout"), value_parser = parse_ms, help_heading = "Workload")]
+    /// Timeout of one operation (seconds, or 500ms) [default: 2; 5 for a debug/tikv-server]
+    #[arg(long, value_parser = parse_ms, help_heading = "Workload")]
     #[arg(value_name = "TIME", hide_short_help = true)]
-    pub op_timeout: u64,
+    pub op_timeout: Option<u64>,
     /// The cluster under test
     #[command(flatten)]
     #[serde(skip)]
@@ -100,13 +101,13 @@ pub struct ScenarioArgs {
 
 impl ScenarioArgs {
     /// Returns the scenario's checked options.
-    fn scenario(&self) -> Result<ScenarioConfig, Failure> {
+    fn scenario(&self, config: &Config) -> Result<ScenarioConfig, Failure> {
         if self.window == 0 {
             return Err(Failure::usage(
                 "--window is 0: measure for at least a second, e.g. --window 10",
             ));
         }
-        let patience_ms = ScenarioConfig::usual_patience_ms(self.shape.profile);
+        let patience_ms = ScenarioConfig::usual_patience_ms(config);
         Ok(ScenarioConfig {
             name: self.scenario,
             window_ms: self.window,
@@ -124,12 +125,12 @@ impl ScenarioArgs {
     ) -> Result<(Plan, Survey), Failure> {
         let mut given = Given::of(self)?;
         given.set("prefix", &self.target.prefix);
+        let mut config = self.shape.on(&self.target)?;
         let it = Request {
             given,
-            kind: plan::RunKind::Scenario(self.scenario()?),
+            kind: plan::RunKind::Scenario(self.scenario(&config)?),
             ..Request::default()
         };
-        let mut config = self.shape.on(&self.target)?;
         let complete = |config| Ok(it.plan(it.config(config)?)?.config);
         self.shape.apply_settings(&self.target, &mut config, complete)?;
         let (config, survey) = survey(it.config(config)?)?;
@@ -165,6 +166,12 @@ mod tests {
             let seed = plan.config.seed;
             assert_eq!(plan.config, Config { seed, ..Config::of_scenario(name) });
         }
+    }
+
+    #[test]
+    fn an_attached_cluster_gets_the_time_for_slow_elections() {
+        let plan = plan("jepsen-tikv scenario one-store --target attach --pd 127.0.0.1:1");
+        assert_eq!(plan.expect("usable").scenario().map(|it| it.patience_ms), Some(300_000));
     }
 
     #[test]

@@ -7,6 +7,7 @@ use crate::{
     cli::{
         EndingArgs,
         flags::{
+            cluster_needs::{Need, fill},
             liveness,
             server_settings::{of_run, warn},
             shape::ShapeArgs,
@@ -26,8 +27,8 @@ use harness::OutputOptions;
 use plan::{
     Execution, Plan, PlanSource, Request,
     config::{
-        AtomicMode, ClientName, Config, Distribution, Lie, OperationName, OperationWeights,
-        ReplicaRead, Transport, WorkloadName, parse_weight,
+        ApiVersion, AtomicMode, ClientName, Config, Distribution, Lie, OperationName,
+        OperationWeights, ReplicaRead, Transport, WorkloadName, parse_weight,
     },
     kind,
     options::{Given, Untested, built_in},
@@ -103,7 +104,7 @@ pub struct TestArgs {
     #[arg(long, value_name = "PERCENT", help_heading = "Faults", hide_short_help = true)]
     #[arg(value_parser = quantities::percent::<u32>)]
     pub clock_drift: Option<u32>,
-    /// The workload [default: ycsb-a]
+    /// The workload [default: ycsb-a; bank on a cluster with transactional data]
     ///
     /// With ycsb-a, the standard test adds CAS, deletes, scans and batches on a few more keys.
     #[arg(long, value_enum, help_heading = "Workload")]
@@ -125,8 +126,12 @@ pub struct TestArgs {
     #[arg(long, help_heading = "Workload", hide_short_help = true, conflicts_with = "rotate_keys")]
     pub change_feed: bool,
     /// Mix in extreme value sizes, batch sizes, scan bounds, scan limits and TTLs
+    ///
+    /// It is on by default for the workload register with real TiKV or a client program, unless
+    /// the run has a service bound or --lie.
     #[arg(long, help_heading = "Workload", hide_short_help = true, conflicts_with = "interleave")]
-    pub boundary_values: bool,
+    #[arg(value_enum, value_name = "on|off", num_args = 0..=1, default_missing_value = "on")]
+    pub boundary_values: Option<Switch>,
     /// Number of keys [default: 10000; workload counter: 4, table: 20, others: 10]
     #[arg(long, value_name = "N", help_heading = "Workload")]
     pub keys: Option<u64>,
@@ -191,10 +196,10 @@ pub struct TestArgs {
     /// Operations per second across all clients [default: unlimited; 200 in a simulated standard test]
     #[arg(long, value_name = "N", help_heading = "Workload", hide_short_help = true)]
     pub rate: Option<u64>,
-    /// Timeout of one operation (seconds, or with a unit: 500ms)
-    #[arg(long, default_value = built_in("--op-timeout"), value_parser = parse_ms, help_heading = "Workload")]
+    /// Timeout of one operation (seconds, or 500ms) [default: 2; 5 for a debug/tikv-server]
+    #[arg(long, value_parser = parse_ms, help_heading = "Workload")]
     #[arg(value_name = "TIME", hide_short_help = true)]
-    pub op_timeout: u64,
+    pub op_timeout: Option<u64>,
     /// Duration of the workload and faults (seconds, or 90s, 5m)
     ///
     /// --time-limit is another name for it.
@@ -330,6 +335,16 @@ impl TestArgs {
         let mut config = self.given()?.applied_to(self.shape.on(&self.target)?)?;
         self.apply_server_settings(&request, &mut config)?;
         Ok(request.config(config)?)
+    }
+
+    /// Sets the flag that an attached cluster needs, and returns the new configuration. There is
+    /// none if the user has chosen another value, or if other flags rule this one out.
+    pub fn adapt_to(&mut self, need: Need) -> Option<Config> {
+        match need {
+            Need::ApiV2 => fill(&mut self.shape.api_version, ApiVersion::V2)?,
+            Need::Transactions => fill(&mut self.workload, Workload::Data(WorkloadName::Bank))?,
+        }
+        self.config().ok()
     }
 
     fn apply_server_settings(&self, request: &Request, config: &mut Config) -> Result<(), Failure> {

@@ -1,7 +1,6 @@
 //! Chooses the APIs through which `target-check` may write: on an attached cluster, only those
 //! that cannot harm its data.
 
-use crate::{commands::block_on, failure::Failure};
 use plan::config::{Config, TargetConfig, WorkloadName};
 use targets::{
     UnderTestError,
@@ -19,7 +18,7 @@ pub struct SkippedApis {
 }
 
 /// Surveys the target. The workload of the result is raw, unless that API is skipped.
-pub fn survey(raw: Config) -> Result<(Config, Survey, SkippedApis), Failure> {
+pub fn survey(raw: Config) -> Result<(Config, Survey, SkippedApis), UnderTestError> {
     let mut skipped = SkippedApis::default();
     let TargetConfig::Attach(attach) = &raw.target else {
         let (config, survey) = survey::survey(raw)?;
@@ -28,16 +27,20 @@ pub fn survey(raw: Config) -> Result<(Config, Survey, SkippedApis), Failure> {
     if !attach.allow_mixed_apis {
         let security = targets::security(&raw.target)?;
         let cluster = SharedCluster::new(&attach.pd, security.as_ref(), raw.cluster.api_version)?;
-        skipped = block_on(async {
+        let runtime = tokio::runtime::Runtime::new().map_err(UnderTestError::System)?;
+        let found = runtime.block_on(async {
             let reason = async |mode, data| {
-                let evidence = cluster.conflict(mode, &raw.workload.prefix).await?;
-                Ok::<_, Failure>(evidence.map(|it| format!("the cluster holds {data} data: {it}")))
+                let conflict = cluster.conflict(mode, &raw.workload.prefix).await;
+                conflict
+                    .map(|evidence| Some(format!("the cluster holds {data} data: {}", evidence?)))
             };
-            Ok(SkippedApis {
+            Ok::<_, UnderTestError>(SkippedApis {
                 raw: reason(KeyMode::Raw, "transactional").await?,
                 transactions: reason(KeyMode::Transactional, "raw").await?,
             })
-        })?;
+        });
+        runtime.shutdown_background();
+        skipped = found?;
     }
     let mut transactional = raw.clone();
     transactional.workload.name = WorkloadName::TxnRegister;

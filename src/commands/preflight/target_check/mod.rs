@@ -15,7 +15,7 @@ use super::check_list::{
     CheckResult::{self, Bad, Good, Limits},
 };
 use crate::{
-    cli::TargetCheckArgs,
+    cli::{TargetCheckArgs, flags::cluster_needs::survey_adapting},
     failure::{Exit, Failure},
 };
 use apis::SkippedApis;
@@ -82,12 +82,13 @@ impl Table {
 }
 
 /// Tries every capability and prints the results.
-pub fn command(args: &TargetCheckArgs) -> Result<Exit, Failure> {
+pub fn command(args: &mut TargetCheckArgs) -> Result<Exit, Failure> {
     let config = args.config()?;
     heal::on_cluster_of(&config.target)?;
     heal::before_a_run()?;
     let can_kill = hosts::print(&config.target)?;
-    let (config, survey, skipped) = apis::survey(config)?;
+    let (config, survey, skipped) =
+        survey_adapting(config, apis::survey, |need| args.adapt_to(need))?;
     args.shape.refuse_another_shape(&config)?;
     let plan = Plan::draw(config)?;
     let limits = consent::obtain_for_check(&plan, skipped.transactions.is_none(), &survey)?;

@@ -11,7 +11,7 @@ mod results;
 mod state;
 
 use crate::{
-    cli::MonitorArgs,
+    cli::{MonitorArgs, flags::cluster_needs::survey_adapting},
     failure::{Exit, Failure},
 };
 use checker::Validity;
@@ -40,12 +40,14 @@ use tokio::runtime::Runtime;
 const RETRY_AFTER: Duration = Duration::from_secs(30);
 
 /// Monitors a cluster until a signal arrives or a guarantee is violated.
-pub fn command(args: &MonitorArgs) -> Result<Exit, Failure> {
+pub fn command(args: &mut MonitorArgs) -> Result<Exit, Failure> {
     let config = args.config()?;
     heal::before_a_run()?;
     let listener = SignalListener::start()?;
     // Wrong flags and addresses are reported at once, not tried for months.
-    let (surveyed, survey) = survey::survey(config.clone())?;
+    let (surveyed, survey) = survey_adapting(config, survey::survey, |need| args.adapt_to(need))?;
+    // Each part surveys the cluster anew.
+    let config = args.config()?;
     consent::obtain(&Plan::draw(surveyed)?, &survey)?;
     let mut folder = MonitorFolder::open(&args.dir)?;
     if let Some(id) = survey::cluster_id(&config)? {
