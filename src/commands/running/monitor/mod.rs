@@ -234,6 +234,10 @@ impl Caller for Part<'_> {
         Ok(())
     }
 
+    fn expects_page(&self) -> bool {
+        false
+    }
+
     fn checked(
         &mut self,
         checked: &mut Result<Verdict, JudgeError>,
