@@ -10,7 +10,7 @@ use super::{
         NightlyOptions, ParsedSettings, cells, matrix::Matrix, named_files::NamedFiles,
         targets::Targets, unused_flags,
     },
-    triage,
+    triage::Baseline,
 };
 use crate::{CampaignError, agenda::Series, fuzz::Fix, ledger::Builds};
 use std::collections::BTreeSet;
@@ -50,6 +50,14 @@ impl<'a> Request<'a> {
         header
     }
 
+    /// Returns the baseline, if one was given and parsed. An unusable one gets a warning, which is
+    /// also the error.
+    pub fn baseline(&self) -> Result<Option<Baseline>, String> {
+        let given = self.options.baseline.as_ref().zip(self.parsed.baseline.as_ref());
+        let baseline = given.map(|(text, parsed)| Baseline::of(text, parsed)).transpose();
+        baseline.inspect_err(|sentence| text::note(format_args!("warning: {sentence}")))
+    }
+
     /// Returns the builds that tonight's tests would have.
     pub fn builds(&self, matrix: &Matrix) -> Result<Builds, CampaignError> {
         let mut all = Builds::default();
@@ -71,13 +79,6 @@ fn reject_unused_baseline(options: &NightlyOptions) -> Result<(), CampaignError>
         return Err(CampaignError::Settings(
             "only triage uses the baseline: remove it, or remove triage = false".into(),
         ));
-    }
-    if options.settings.budget.ms < triage::LIMIT_MS_MIN {
-        return Err(CampaignError::Settings(format!(
-            "only triage uses the baseline, and it needs a time limit of {} s or more: raise the \
-             limit, or remove the baseline",
-            triage::LIMIT_MS_MIN / 1_000
-        )));
     }
     unused_flags::reject_in_baseline(baseline)
 }

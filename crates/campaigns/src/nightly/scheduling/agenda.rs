@@ -24,9 +24,6 @@ use plan::{
 };
 use std::collections::BTreeSet;
 
-/// The shortest limit that repeats the registry's bugs of clients. They say nothing about TiKV.
-const REGISTRY_FROM_MS: u64 = 3_600_000;
-
 /// What the steps of a nightly run follow from.
 pub struct Sources<'a> {
     /// Its settings have the user's whole commands.
@@ -73,7 +70,8 @@ impl Sources<'_> {
         let is_declared = |step: &Step| {
             settings.known_issues.iter().any(|issue| Some(&*issue.name) == step.reproduces())
         };
-        known.retain(|test| is_declared(&test.step) || settings.budget.ms >= REGISTRY_FROM_MS);
+        // The runs of the registry's bugs are among the built-in tests, which a matrix replaces.
+        known.retain(|test| is_declared(&test.step) || settings.sweep == Some(true));
         known.extend(known_bugs::tests(self.bugs, header, self.targets, parsed));
         let (upstream_fixes, known): (Vec<_>, Vec<_>) =
             known.into_iter().partition(|test| matches!(test.step.role, Role::Fix { .. }));
@@ -81,12 +79,14 @@ impl Sources<'_> {
 
         let mut saved = self.failing.all();
         saved.sort_by_cached_key(|plan| earlier.last_pass(&plan.label()));
+        let bugs_by_plan = self.bugs.by_plan();
         for plan in saved.iter().filter(|plan| self.is_due(plan)) {
-            let is_fixed = self.bugs.are_resolved(&plan.name);
+            let bugs = bugs_by_plan.get(&*plan.name).map_or_default(Vec::as_slice);
+            let is_fixed = !bugs.is_empty() && bugs.iter().all(|bug| bug.is_resolved());
             let is_reproducer = self.bugs.0.get(&plan.name).is_some_and(Bug::is_followed);
             // Otherwise a failed job would pass the next time only because other tests ran.
             let is_open = is_reproducer || earlier.last_pass(&plan.label()).is_none();
-            match self.retry(plan, is_fixed) {
+            match self.retry(plan, self.failure_of(plan, bugs), is_fixed) {
                 Ok(test) if is_open && !is_fixed => tests.required.push(test),
                 Ok(test) => tests.repetitions.push(test),
                 Err(unusable) => skipped.push(unusable),
@@ -146,8 +146,9 @@ impl Sources<'_> {
         })
     }
 
-    fn failure_of(&self, saved: &FailingPlan) -> Failed {
-        if let Some(bug) = self.bugs.of_plan(&saved.name).min_by_key(|bug| bug.key != saved.name) {
+    /// `bugs` are those that the plan has shown.
+    fn failure_of(&self, saved: &FailingPlan, bugs: &[&Bug]) -> Failed {
+        if let Some(bug) = bugs.iter().min_by_key(|bug| bug.key != saved.name) {
             let is_gone = |origin| self.targets.successor(origin).is_none();
             let target =
                 bug.targets.iter().min_by_key(|it| (it.fixed.is_some(), is_gone(&it.origin)));
@@ -170,8 +171,8 @@ impl Sources<'_> {
 
     /// Returns the replay of a saved plan on the target that showed its failure, with tonight's
     /// server settings. That of a fixed bug counts as a probe.
-    fn retry(&self, saved: &FailingPlan, is_fixed: bool) -> Result<Test, Skipped> {
-        let Failed { origin, issue, settings } = self.failure_of(saved);
+    fn retry(&self, saved: &FailingPlan, failed: Failed, is_fixed: bool) -> Result<Test, Skipped> {
+        let Failed { origin, issue, settings } = failed;
         let origin = origin.as_ref();
         let step = Step::from(Role::EarlierFailure { issue });
         let unusable = |why| {

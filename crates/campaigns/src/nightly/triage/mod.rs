@@ -21,17 +21,17 @@ mod step;
 mod tests;
 
 pub use super::records::bugs::QuestionKind;
+pub use baseline::Baseline;
 pub use case::{Case, Open, Work};
-pub use cases::LIMIT_MS_MIN;
 pub use question::Question;
 
 use super::{
     records::{
-        bugs::{Bug, Observation, OnBaseline, Triaged},
+        bugs::{Observation, OnBaseline, Triaged},
         folders,
         results::Results,
     },
-    settings::{self, targets::Targets},
+    settings::targets::Targets,
     steps::recorder,
     views::triage_lines,
 };
@@ -42,8 +42,8 @@ use crate::{
 };
 use cases::Cases;
 use parking_lot::Mutex;
-use plan::config::{Config, hidden_line};
 use std::{
+    collections::BTreeSet,
     fs::{self, File},
     io::Write,
     panic::{AssertUnwindSafe, catch_unwind},
@@ -61,34 +61,9 @@ pub struct Triage {
     cases: Cases,
 }
 
-/// A build that is thought to be good.
-#[derive(Debug)]
-struct Baseline {
-    config: Config,
-    /// Its programs, before any run.
-    untried: OnBaseline,
-}
-
 impl Triage {
-    pub fn new(night: &Path) -> Self {
-        Self { night: night.to_owned(), baseline: None, cases: Cases::default() }
-    }
-
-    /// Takes the user's baseline. The error says why it is left out.
-    pub fn set_baseline(
-        &mut self,
-        text: &str,
-        parsed: &Result<Config, crate::Rejection>,
-    ) -> Result<(), String> {
-        let unusable = |why| format!("the baseline {:?} is left out: {why}", hidden_line(text));
-        let config = settings::baseline::checked(parsed).map_err(unusable)?;
-        let untried = OnBaseline {
-            builds: settings::baseline::programs(&config).collect(),
-            defects: config.cluster.defects_shown(),
-            ..OnBaseline::default()
-        };
-        self.baseline = Some(Baseline { config, untried });
-        Ok(())
+    pub fn new(night: &Path, baseline: Option<Baseline>) -> Self {
+        Self { night: night.to_owned(), baseline, cases: Cases::default() }
     }
 
     /// Returns the questions that can be advanced tonight.
@@ -101,11 +76,15 @@ impl Triage {
         all
     }
 
-    /// Returns true if questions follow the bugs of a saved plan, so that it need not run as a test.
-    pub fn covers(&self, saved_plan: &str, results: &Results, targets: &Targets) -> bool {
-        let has_case = |bug: &Bug| !self.cases.of_bug(bug, results, targets).is_empty();
-        let followed = results.store.bugs.of_plan(saved_plan).filter(|bug| bug.is_followed());
-        followed.map(has_case).min().unwrap_or(false)
+    /// Returns the saved plans whose bugs have questions, so that they need not run as tests.
+    pub fn covered_plans(&self, results: &Results, targets: &Targets) -> BTreeSet<String> {
+        let mut covered = BTreeSet::new();
+        let mut uncovered = BTreeSet::new();
+        for bug in results.store.bugs.0.values().filter(|bug| bug.is_followed()) {
+            let has_case = !self.cases.of_bug(bug, results, targets).is_empty();
+            if has_case { &mut covered } else { &mut uncovered }.extend(bug.plans.iter().cloned());
+        }
+        &covered - &uncovered
     }
 
     /// Makes and records one step, and returns a line about it. Returns `None` after an interrupt.
