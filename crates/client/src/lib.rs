@@ -20,6 +20,7 @@ mod fate;
 mod keyspace;
 mod logs;
 pub mod pd_http;
+pub mod pd_reader;
 mod process;
 mod program;
 mod reply;

@@ -1,6 +1,8 @@
 //! What upstream does not promise. No other code exempts a setting from the model.
 
-use Allowance::{DefaultFrom, Follows, Limited, Temporary, Unpromised, ZeroIsDefault};
+use Allowance::{
+    DefaultFrom, Follows, Limited, NegativeIsReplaced, Temporary, Unpromised, ZeroIsDefault,
+};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Allowance {
@@ -12,6 +14,8 @@ pub(super) enum Allowance {
     Limited(&'static str),
     /// The server may replace a zero, at once or when it restarts.
     ZeroIsDefault,
+    /// The same for a negative value.
+    NegativeIsReplaced,
     /// It must read back, but need not stay.
     Temporary,
     /// It is neither written nor compared.
@@ -23,6 +27,8 @@ const TABLE: &[(&str, Allowance)] = &[
     // PD keeps the default rule and the replication settings in step.
     ("rule.pd.default", Follows("pd.replication.*")),
     ("pd.replication.max-replicas", Follows("rule.pd.default")),
+    // The releases that store the limit of future stores list it among their settings.
+    ("pd.schedule.default-store-limit.*", Follows("limit.all.*")),
     // These defaults are computed from the size of regions, or of the caches.
     ("pd.schedule.max-merge-region-keys", DefaultFrom("pd.schedule.max-merge-region-size")),
     (
@@ -72,6 +78,8 @@ const TABLE: &[(&str, Allowance)] = &[
     ("option.balance-hot-region-scheduler.*-priorities", Unpromised),
     // These use zero for "unset". In PD's other settings it is a value, which often means "off".
     ("tikv.* option.* *.max-merge-region-keys *.max-movable-hot-peer-size", ZeroIsDefault),
+    // A negative value means nothing. PD may cast or correct it, but must survive it.
+    ("pd.* option.*", NegativeIsReplaced),
 ];
 
 pub(super) fn of(item: &str) -> impl Iterator<Item = Allowance> {

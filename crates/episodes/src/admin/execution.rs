@@ -1,12 +1,12 @@
 //! Executes the steps of one episode, and reads the servers' pages after each.
 
 use super::{
-    Change, Family, Reply, Server, Step,
+    Change, Family, Fault, Reply, Server, Step,
     bed::Bed,
     listing::{Listing, NotReady},
     model::Model,
     trace::{End, Entry, Trace},
-    values::is_moderate,
+    values::{is_moderate, is_negative},
     view::{FORGOTTEN, View},
 };
 use crate::Trouble;
@@ -19,6 +19,8 @@ pub const READY_WITHIN: Duration = Duration::from_secs(40);
 /// A new leader of PD loads its state piece by piece. So after a fault, and before a violation
 /// counts, the pages must stay the same for this long.
 const STABLE_FOR: Duration = Duration::from_millis(400);
+/// PD's schedulers use a setting only when they next run, and a new leader starts them every second.
+const USED_WITHIN: Duration = Duration::from_secs(5);
 
 pub(super) struct Execution<'a> {
     bed: &'a mut dyn Bed,
@@ -26,6 +28,8 @@ pub(super) struct Execution<'a> {
     pub model: Model,
     pub trace: Trace,
     pub untested: BTreeSet<String>,
+    /// True if PD has accepted a negative value, and has not had the time to use it.
+    has_unused_value: bool,
 }
 
 impl From<Trouble> for End {
@@ -46,7 +50,8 @@ impl<'a> Execution<'a> {
             },
         )?;
         let trace = Trace { first: first.items.clone(), ..Trace::default() };
-        Ok(Self { bed, model: Model::of(&trace), trace, untested: first.untested.clone(), first })
+        let (model, untested) = (Model::of(&trace), first.untested.clone());
+        Ok(Self { bed, first, model, trace, untested, has_unused_value: false })
     }
 
     pub fn elapsed(&self) -> Duration {
@@ -66,7 +71,7 @@ impl<'a> Execution<'a> {
             self.take(Step::default());
         }
         if !matches!(self.trace.end, Some(End::Crash(_)))
-            && let Err(exit) = self.bed.check_exits(true)
+            && let Err(exit) = self.await_use().and_then(|()| self.bed.check_exits(true))
         {
             self.trace.end = Some(exit.into());
         }
@@ -82,15 +87,17 @@ impl<'a> Execution<'a> {
         if let Some(store) = step.changes.iter().find_map(forgotten_store) {
             self.await_tombstone(store)?;
         }
-        self.bed.check_exits(step.fault == Some(super::Fault::RestartStore))?;
+        if step.fault.is_some() {
+            self.await_use()?;
+        }
+        self.bed.check_exits(step.fault == Some(Fault::RestartStore))?;
         let began = self.bed.now();
         let (replies, injected) = self.bed.perform(&requests, step.fault);
         for (request, reply) in requests.iter().zip(&replies) {
             let is_unknown = reply.status == 405 || reply.text.starts_with("404 page not found");
             // The routes of a scheduler go with it, which another client may just have removed.
             let is_unknown = is_unknown && !step.is_race();
-            self.untested
-                .extend(is_unknown.then(|| format!("{} /{}", request.method, request.path)));
+            self.untested.extend(is_unknown.then(|| request.name()));
         }
         let servers: &[Server] = match &requests[..] {
             // A store rejects most settings. Its next listing shows any effect of these too.
@@ -107,6 +114,7 @@ impl<'a> Execution<'a> {
         let replies = replies.into_iter().map(Reply::shortened).collect();
         let mut entry =
             Entry { at_ms: began.as_millis() as u64, step, replies, ..Entry::default() };
+        self.has_unused_value |= entry.acknowledged().any(|it| is_negative(&it.value));
         let is_expected = |listing: &Listing| {
             if listing.read.is_empty() {
                 return true;
@@ -138,6 +146,17 @@ impl<'a> Execution<'a> {
         Ok(())
     }
 
+    /// Lets a crash that a negative value causes happen before the next fault, or the end.
+    fn await_use(&mut self) -> Result<(), Trouble> {
+        let deadline = self.bed.now() + USED_WITHIN;
+        while self.has_unused_value && self.bed.now() < deadline {
+            self.bed.servers().sleep(STABLE_FOR);
+            self.bed.check_exits(false)?;
+        }
+        self.has_unused_value = false;
+        Ok(())
+    }
+
     /// PD acknowledges the request to forget a store even if that store is no tombstone yet.
     fn await_tombstone(&mut self, store: usize) -> Result<(), End> {
         let deadline = self.bed.now() + READY_WITHIN;
@@ -153,6 +172,8 @@ impl<'a> Execution<'a> {
     pub fn is_safe(&self, Change { item, value }: &Change) -> bool {
         let listed = self.first.items.get(item);
         match Family::of(item) {
+            // TiKV may cast a negative number to a huge count of threads or bytes.
+            Some(Family::Tikv) if is_negative(value) => listed == Some(value),
             Some(Family::Pd | Family::Tikv) => listed.is_some_and(|it| is_moderate(value, it)),
             // The first listing lacks the options of a scheduler that the episode adds.
             Some(Family::Option) => is_moderate(value, listed.unwrap_or(&Value::Null)),

@@ -101,6 +101,7 @@ impl Explained {
         };
         match self.violation.symptom {
             Symptom::Crash => "server crash".into(),
+            Symptom::Panic => format!("caught panic in a change of {item}"),
             Symptom::Silence => "unresponsive server".into(),
             Symptom::Ignored => format!("ignored change of {item}"),
             Symptom::Lost => format!("lost change of {item}"),
@@ -115,6 +116,10 @@ impl Explained {
         let fact = VIEWS.iter().find(|it| it.setting == item && *symptom == Symptom::Disagreement);
         let sentence = match (symptom, fact, shown(expected), shown(seen)) {
             (Symptom::Crash, .., seen) => format!("A server exited: {seen}"),
+            (Symptom::Panic, _, value, _) => {
+                let message = seen.as_str().unwrap_or_default();
+                format!("PD panicked as it set {item} to {value}, and went on: {message:?}")
+            }
             (Symptom::Silence, .., seen) => format!("A server runs, but does not serve: {seen}"),
             (_, Some(fact), own, seen) => {
                 format!("{item} is {own}, but {} has {seen}", fact.object)
@@ -123,6 +128,7 @@ impl Explained {
         };
         let (severity, guarantee) = match symptom {
             Symptom::Crash => (Severity::Crash, "No request ends a server or prevents its restart"),
+            Symptom::Panic => (Severity::Crash, "No request makes a server panic"),
             Symptom::Silence => (Severity::LostProgress, "No request keeps a server from serving"),
             Symptom::Ignored => (Severity::WrongData, "An acknowledged change reads back"),
             Symptom::Lost => (Severity::WrongData, "An acknowledged change stays"),
@@ -170,6 +176,7 @@ fn described(fault: Fault) -> &'static str {
         Fault::RestartStore => "kill the first store, and start it again",
         Fault::RestartPd => "kill all members of PD, and start them again",
         Fault::Election => "PD's leader resigns",
+        Fault::AddStore => "start a new store",
     }
 }
 

@@ -5,12 +5,14 @@
 //! a few names, so that their changes meet.
 //!
 //! Random rules and settings nearly always keep PD from removing a store. So every second episode is
-//! a short one that changes only the stores.
+//! a short one that changes only the stores, and ends with a new one. Between the two, short episodes
+//! give each of PD's settings a negative value, once in a search.
 
 use super::{
     Change, Family, Fault, Server, Step,
     exceptions::{self, Allowance},
     execution::Execution,
+    listing::resource_group,
     trace::Trace,
     values,
     view::{FORGOTTEN, REMOVED, View},
@@ -26,16 +28,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const BURSTS: usize = 4;
 /// The draws of each kind in a burst.
-const BURST: [(Draw, usize); 6] = [
+const BURST: [(Draw, usize); 7] = [
     (Draw::Setting("tikv."), 120),
     (Draw::Setting("pd."), 18),
     (Draw::Setting("option."), 10),
     (Draw::Placement, 20),
     (Draw::Scheduler, 6),
     (Draw::Store, 6),
+    (Draw::Resource, 4),
 ];
 const STORE_BURSTS: usize = 2;
 const STORE_BURST: usize = 24;
+/// Two negative values can cancel each other, so they come in several bursts.
+const NEGATIVE_BURSTS: usize = 3;
+const NEGATIVE_BURST: usize = 48;
+/// The modes of a resource group in PD's protocol: request units, and raw resources.
+const MODES: [u8; 4] = [1, 1, 1, 2];
 /// PD has no page of the schedulers that it could run. These need no arguments.
 const SCHEDULERS: &str = "balance-witness evict-slow-store evict-slow-trend evict-stopping-store \
     label random-merge shuffle-hot-region shuffle-leader shuffle-region split-bucket \
@@ -48,14 +56,29 @@ pub(super) enum Draw {
     Placement,
     Scheduler,
     Store,
+    Resource,
+    /// A negative value for a setting of PD that has not had one.
+    Negative,
     /// Changes of several clients at once, during a fault or none.
     Race(Option<Fault>),
     Fault(Fault),
 }
 
+/// What an episode changes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Theme {
+    Stores,
+    Negatives,
+    Everything,
+}
+
 pub(super) struct Generator {
     random: ChaCha8Rng,
-    episodes: u64,
+    theme: Theme,
+    /// Every second search tries negative values later, so that short ones have time for the rest.
+    defers_negatives: bool,
+    /// The settings that have had a negative value.
+    negated: BTreeSet<String>,
     has_boundaries: bool,
     /// How often each setting had its turn, even if there was no value to send.
     tried: BTreeMap<String, u32>,
@@ -70,21 +93,43 @@ pub(super) struct Generator {
 
 impl Generator {
     pub fn new(seed: u64) -> Self {
-        let (tried, sent, accepted, listed, avoided) = Default::default();
-        let random = ChaCha8Rng::seed_from_u64(seed);
-        Self { random, episodes: 0, has_boundaries: false, tried, sent, accepted, listed, avoided }
+        Self {
+            random: ChaCha8Rng::seed_from_u64(seed),
+            theme: Theme::Everything,
+            defers_negatives: seed.is_multiple_of(2),
+            negated: BTreeSet::new(),
+            has_boundaries: false,
+            tried: BTreeMap::new(),
+            sent: BTreeSet::new(),
+            accepted: BTreeSet::new(),
+            listed: View::new(),
+            avoided: BTreeSet::new(),
+        }
     }
 
     /// Returns the outline of the next episode.
     pub fn episode(&mut self, has_elections: bool) -> Vec<Draw> {
-        self.episodes += 1;
+        self.theme = match self.theme {
+            Theme::Everything => Theme::Stores,
+            Theme::Stores if std::mem::take(&mut self.defers_negatives) => Theme::Everything,
+            Theme::Stores | Theme::Negatives if !self.negatives().is_empty() => Theme::Negatives,
+            Theme::Stores | Theme::Negatives => Theme::Everything,
+        };
         let mut all = Vec::new();
+        if self.theme == Theme::Negatives {
+            for _ in 0..self.negatives().len().div_ceil(NEGATIVE_BURST).min(NEGATIVE_BURSTS) {
+                all.extend([Draw::Negative; NEGATIVE_BURST]);
+                all.push(Draw::Fault(self.fault_of_pd(has_elections)));
+            }
+            return all;
+        }
         if self.changes_only_stores() {
             for _ in 0..STORE_BURSTS {
                 all.extend([Draw::Store; STORE_BURST]);
                 // A start can damage the stored state, and a change before the next would repair it.
                 all.extend([(); 2].map(|()| Draw::Fault(self.fault_of_pd(has_elections))));
             }
+            all.push(Draw::Fault(Fault::AddStore));
             return all;
         }
         // Boundaries often end an episode, so they wait until most settings had an ordinary value.
@@ -106,7 +151,18 @@ impl Generator {
     }
 
     fn changes_only_stores(&self) -> bool {
-        !self.episodes.is_multiple_of(2)
+        self.theme == Theme::Stores
+    }
+
+    /// The negative values that are yet to be tried.
+    fn negatives(&self) -> Vec<Change> {
+        let is_open = |item: &String| {
+            Server::of(item) == Server::Pd
+                && !self.negated.contains(item)
+                && !self.avoided.contains(item)
+        };
+        let open = self.listed.iter().filter(|(item, _)| is_open(item));
+        open.filter_map(|(item, first)| Some(Change::new(item, values::negative(first)?))).collect()
     }
 
     fn fault_of_pd(&mut self, has_elections: bool) -> Fault {
@@ -170,6 +226,19 @@ impl Generator {
         }
         let change = match (draw, self.random.random_range(0..10)) {
             (Draw::Setting(start), _) => self.setting(start, now, true)?,
+            (Draw::Negative, _) => {
+                let change = self.negatives().choose(&mut self.random)?.clone();
+                self.negated.insert(change.item.clone());
+                // The settings of a scheduler that an earlier episode added are not there now.
+                now.contains_key(&change.item).then_some(change)?
+            }
+            (Draw::Resource, _) => {
+                let [mode, priority, rate] =
+                    [&MODES[..], &[1, 8, 16], &[50, 200]].map(|all| self.pick(all).into());
+                let group = resource_group(&mode, &priority, &rate);
+                let item = format!("resource.{}", self.pick(&["a", "b"]));
+                Change::new(item, self.random.random_ratio(3, 4).then_some(group))
+            }
             (Draw::Placement, 0..3) => self.setting("pd.replication.", now, false)?,
             (Draw::Placement, 3..6) => {
                 let item = format!("label.{store}.{}", self.pick(&["zone", "zone", "host"]));
@@ -197,6 +266,9 @@ impl Generator {
                 )
             }
             _ => {
+                // Only these episodes add a store, which shows the limit of future ones.
+                let is_of_all = self.changes_only_stores() && self.random.random_bool(0.5);
+                let store = if is_of_all { "all".into() } else { store.to_string() };
                 let item = format!("limit.{store}.{}", self.pick(&["add-peer", "remove-peer"]));
                 Change::new(item, self.pick(&[5, 30, 200]))
             }

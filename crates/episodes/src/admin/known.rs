@@ -6,8 +6,8 @@ use super::{
     fits,
     model::{Symptom, Violation},
     trace::Entry,
-    values::is_zero,
-    view::View,
+    values::{is_negative, is_zero, same},
+    view::{ALL_LIMITS, View},
 };
 use serde_json::Value;
 
@@ -19,6 +19,11 @@ const RESIZE_MS: u64 = 5_000;
 const OF_STORE_RECORD: &str = "state.* label.*";
 /// A new leader of PD has the first heartbeat of a store within this time.
 const FIRST_HEARTBEAT_MS: u64 = 10_000;
+/// The limit of a new store, unless the process of PD's leader has been given another.
+const BUILT_IN_LIMIT: u64 = 15;
+const HOT_HISTORY: &str = "option.balance-hot-region-scheduler.history-sample-*";
+const TICKERS: &str = "pd.schedule.patrol-region-interval pd.schedule.hot-regions-write-interval \
+    pd.pd-server.min-resolved-ts-persistence-interval";
 
 pub(super) struct Cause {
     /// Its name in the registry.
@@ -165,11 +170,34 @@ const CAUSES: &[Cause] = &[
     Cause {
         bug: "pd-zero-interval-panic",
         symptoms: &[Symptom::Crash],
-        items: "pd.schedule.patrol-region-interval pd.schedule.hot-regions-write-interval",
+        items: TICKERS,
         holds: |case| {
             case.says("non-positive interval")
-                && case.sent_zero("*.patrol-region-interval *.hot-regions-write-interval")
+                && (case.sent_zero("*.patrol-region-interval *.hot-regions-write-interval")
+                    || case.sent_negative(TICKERS))
         },
+    },
+    Cause {
+        bug: "pd-negative-hot-history",
+        symptoms: &[Symptom::Crash],
+        items: HOT_HISTORY,
+        holds: |case| {
+            case.says("makeslice")
+                && case.says("statistics/store_load.go")
+                && case.sent_negative(HOT_HISTORY)
+        },
+    },
+    Cause {
+        bug: "pd-forgets-store-limit",
+        symptoms: &[Symptom::Lost],
+        items: "limit.*",
+        holds: |case| case.gave_a_new_store_an_earlier_limit(),
+    },
+    Cause {
+        bug: "pd-raw-resource-group",
+        symptoms: &[Symptom::Panic],
+        items: "resource.*",
+        holds: |case| case.violation.expected["mode"] == 2,
     },
     Cause {
         bug: "pool-resize-deadlock",
@@ -203,6 +231,10 @@ impl Case<'_> {
 
     fn sent_zero(&self, items: &str) -> bool {
         self.sent().any(|it| fits(items, &it.item) && is_zero(&it.value))
+    }
+
+    fn sent_negative(&self, items: &str) -> bool {
+        self.sent().any(|it| fits(items, &it.item) && is_negative(&it.value))
     }
 
     fn says(&self, text: &str) -> bool {
@@ -241,6 +273,23 @@ impl Case<'_> {
 
     fn ends_with_fault_of_pd(&self) -> bool {
         self.entries.last().is_some_and(has_fault_of_pd)
+    }
+
+    /// Returns true if a store that was added after a fault of PD got the built-in limit, or one that
+    /// another member had been given before.
+    fn gave_a_new_store_an_earlier_limit(&self) -> bool {
+        let Violation { item, seen, .. } = self.violation;
+        let Some((last, earlier)) = self.entries.split_last() else { return false };
+        let of_all = format!("{ALL_LIMITS}{}", item.rsplit('.').next().unwrap_or_default());
+        let sets_all = |entry: &&Entry| entry.acknowledged().any(|it| it.item == of_all);
+        let is_new = !self.first.contains_key(item)
+            && !earlier.iter().any(|entry| entry.changed.contains_key(item));
+        let was_limit = same(seen, &BUILT_IN_LIMIT.into())
+            || self.sent().any(|it| it.item == of_all && same(seen, &it.value));
+        last.step.fault == Some(Fault::AddStore)
+            && is_new
+            && was_limit
+            && earlier.iter().rev().take_while(|it| !sets_all(it)).any(has_fault_of_pd)
     }
 
     /// Returns true if only the last change of a store's record is lost, and PD's leader was new

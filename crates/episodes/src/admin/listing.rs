@@ -4,7 +4,7 @@
 use super::{
     Change, Family, Reply, Request, Server,
     bed::Servers,
-    routes::EVICTIONS,
+    routes::{EVICTIONS, RESOURCE_GROUPS},
     values,
     view::{FORGOTTEN, REMOVED, View},
 };
@@ -53,6 +53,7 @@ impl Listing {
             it.stores(servers)?;
             it.schedulers(servers)?;
             it.rules(servers)?;
+            it.resource_groups(servers)?;
         }
         for server in of {
             let (family, name) =
@@ -76,7 +77,7 @@ impl Listing {
         has_form: fn(&Value) -> bool,
     ) -> Result<Option<Value>, NotReady> {
         let Reply { status, text } = servers.send(request);
-        let name = format!("GET /{}", request.path);
+        let name = request.name();
         let page = match status {
             200 if text == NO_OPTIONS => return Ok(None),
             200 => serde_json::from_str(&text).ok().filter(has_form),
@@ -171,7 +172,7 @@ impl Listing {
             self.items.extend(evicted.map(|it| (format!("eviction.{}", it.0), json!(true))));
         } else {
             self.read.remove(&Family::Eviction);
-            self.untested.insert(format!("GET /{}", request.path));
+            self.untested.insert(request.name());
         }
     }
 
@@ -193,6 +194,25 @@ impl Listing {
         }
         Ok(())
     }
+
+    fn resource_groups(&mut self, servers: &mut dyn Servers) -> Result<(), NotReady> {
+        let Some(page) = self.page(servers, &Server::Pd.get(RESOURCE_GROUPS), is_list)? else {
+            return Ok(());
+        };
+        for it in list(&page) {
+            let rate = &it["r_u_settings"]["r_u"]["settings"]["fill_rate"];
+            let group = resource_group(&it["mode"], &it["priority"], rate);
+            self.items.insert(format!("resource.{}", text(&it["name"])), group);
+        }
+        self.read.insert(Family::Resource);
+        Ok(())
+    }
+}
+
+/// The fields of a resource group that an operator sets.
+pub(super) fn resource_group(mode: &Value, priority: &Value, rate: &Value) -> Value {
+    let units = json!({ "r_u": { "settings": { "fill_rate": rate } } });
+    json!({ "mode": mode, "priority": priority, "r_u_settings": units })
 }
 
 /// Go writes an empty list as null.

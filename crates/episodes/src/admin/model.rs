@@ -2,17 +2,19 @@
 //!
 //! - An acknowledged change reads back, and then stays.
 //! - No other item changes, unless it belongs to a scheduler or store that was added or removed.
+//! - A limit of all stores is a change of each store's, also of one that is added later.
 //! - A rejected change may have applied. One without a clear response may do so at any later time.
 //! - PD does not order concurrent changes, so their loss has a symptom of its own.
 
 use super::{
-    Change, Family, Server,
+    Change, Family, Fault, Reply, Server,
     exceptions::{self, Allowance},
     fits,
     trace::{End, Entry, Trace},
-    values::{is_zero, same},
-    view::{VIEWS, View},
+    values::{is_negative, is_zero, same},
+    view::{ALL_LIMITS, VIEWS, View},
 };
+use findings::signature::caught_panic;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,6 +30,8 @@ pub(super) struct SharedFact {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Symptom {
     Crash,
+    /// A handler of PD panicked, and PD went on.
+    Panic,
     Silence,
     Ignored,
     Lost,
@@ -70,6 +74,8 @@ pub(super) struct Model {
     /// The items of which nothing is known any more.
     unsure: BTreeSet<String>,
     disagreeing: BTreeSet<&'static str>,
+    /// The numbers of the stores that the episode has added.
+    added: BTreeSet<String>,
 }
 
 impl Model {
@@ -94,19 +100,27 @@ impl Model {
     pub fn observe(&mut self, entry: &Entry) {
         let is_race = self.amid_faults || entry.step.is_race();
         for (Change { item, value }, reply) in entry.step.changes.iter().zip(&entry.replies) {
-            *self.unread.entry(item.clone()).or_default() = reply.is_ok();
-            if reply.is_ok() {
-                let has_raced = is_race && Server::of(item) == Server::Pd;
-                let written = Written { value: value.clone(), has_raced, entry: self.entry };
-                self.written.insert(item.clone(), written);
-            } else if reply.is_unclear() || is_race && reply.status >= 500 {
-                self.unsure.insert(item.clone());
+            for item in self.set_by(item) {
+                self.note_request(item, value, reply, is_race);
             }
+            let panic = caught_panic(reply.status, &reply.text);
+            if let Some(message) = panic.filter(|_| Server::of(item) == Server::Pd) {
+                self.report(Symptom::Panic, item, value.clone(), message.into());
+            }
+        }
+        if entry.step.fault == Some(Fault::AddStore) {
+            let new = entry.changed.keys().filter(|item| !self.shown.contains_key(*item));
+            self.added.extend(new.filter_map(|it| it.strip_prefix("weight.")).map(str::to_owned));
         }
         let is_read = |item: &String| Family::of(item).is_some_and(|it| entry.read.contains(&it));
         let items = self.unread.keys().filter(|it| is_read(it)).chain(entry.changed.keys());
         for item in items.cloned().collect::<BTreeSet<_>>() {
-            self.compare(&item, entry);
+            let store = item.split('.').nth(1).unwrap_or_default();
+            if self.added.contains(store) && !self.shown.contains_key(&item) {
+                self.compare_with_all_limits(&item, entry);
+            } else if !item.starts_with(ALL_LIMITS) {
+                self.compare(&item, entry);
+            }
         }
         self.unread.retain(|item, _| !is_read(item));
         self.shown.extend(entry.changed.clone());
@@ -116,6 +130,44 @@ impl Model {
             }
         }
         self.entry += 1;
+    }
+
+    /// Returns the item of a change, and those that it stands for.
+    fn set_by(&self, item: &str) -> Vec<String> {
+        let limits = item.strip_prefix(ALL_LIMITS).map(|kind| format!("limit.*.{kind}"));
+        let each = limits.iter().flat_map(|pattern| {
+            let listed = self.shown.iter().filter(|it| !it.1.is_null()).map(|it| it.0);
+            listed.filter(move |listed| fits(pattern, listed))
+        });
+        each.cloned().chain([item.to_owned()]).collect()
+    }
+
+    fn note_request(&mut self, item: String, value: &Value, reply: &Reply, is_race: bool) {
+        self.unread.insert(item.clone(), reply.is_ok());
+        // No listing shows whether a failed change of future stores has applied.
+        let is_hidden = is_race || item.starts_with(ALL_LIMITS);
+        if reply.is_ok() {
+            let has_raced = is_race && Server::of(&item) == Server::Pd;
+            self.written
+                .insert(item, Written { value: value.clone(), has_raced, entry: self.entry });
+        } else if reply.is_unclear() || is_hidden && reply.status >= 500 {
+            self.unsure.insert(item);
+        }
+    }
+
+    /// Compares the first value of an added store's item. Only a limit of all stores determines one.
+    fn compare_with_all_limits(&mut self, item: &str, entry: &Entry) {
+        let Some((_, kind)) = item.strip_prefix("limit.").and_then(|it| it.split_once('.')) else {
+            return;
+        };
+        let of_all = format!("{ALL_LIMITS}{kind}");
+        let is_sure = !self.in_doubt().any(|it| *it == of_all);
+        let written = self.written.get(&of_all).filter(|_| is_sure).map(|it| it.value.clone());
+        if let Some((expected, seen)) = written.zip(entry.changed.get(item))
+            && !same(&expected, seen)
+        {
+            self.report(Symptom::Lost, item, expected, seen.clone());
+        }
     }
 
     fn compare(&mut self, item: &str, entry: &Entry) {
@@ -163,6 +215,9 @@ impl Model {
                 is_new || self.changed_since(item).any(|it| is_source(sources, it))
             }
             Allowance::ZeroIsDefault => self.written.get(item).is_some_and(|it| is_zero(&it.value)),
+            Allowance::NegativeIsReplaced => {
+                self.written.get(item).is_some_and(|it| is_negative(&it.value))
+            }
             Allowance::Temporary => !is_alone,
             Allowance::Unpromised => true,
         })

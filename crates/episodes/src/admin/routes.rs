@@ -5,11 +5,13 @@ use super::{Change, Family};
 use serde_json::{Value, json};
 
 pub(super) const EVICTIONS: &str = "evict-leader-scheduler";
+pub(super) const RESOURCE_GROUPS: &str = "/resource-manager/api/v1/config/groups";
+const RESOURCE_GROUP: &str = "/resource-manager/api/v1/config/group";
 
 /// The server that receives a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Server {
-    /// Any member, under `/pd/api/v1`.
+    /// Any member.
     Pd,
     /// The status port of the first store.
     Store,
@@ -76,8 +78,12 @@ impl Request {
             (Family::Label, _) => post(&format!("store/{}/label", id()?), json!({ key: value })),
             (Family::Weight, _) => post(&format!("store/{}/weight", id()?), value.clone()),
             (Family::Limit, _) => {
-                post(&format!("store/{}/limit", id()?), json!({ "type": key, "rate": value }))
+                let stores =
+                    if head == "all" { "stores".into() } else { format!("store/{}", id()?) };
+                post(&format!("{stores}/limit"), json!({ "type": key, "rate": value }))
             }
+            (Family::Resource, true) => delete(format!("{RESOURCE_GROUP}/{name}")),
+            (Family::Resource, _) => post(RESOURCE_GROUP, with(json!({ "name": name }))?),
             (Family::State, true) => send("POST", format!("store/{}/state?state=Up", id()?), None),
             (Family::State, _) if value == FORGOTTEN => delete("stores/remove-tombstone".into()),
             (Family::State, _) => delete(format!("store/{}", id()?)),
@@ -94,17 +100,33 @@ impl Request {
             Family::Option => options(item.split('.').nth(1)?),
             Family::Eviction => options(EVICTIONS),
             Family::Limit => "stores/limit".into(),
+            Family::Resource => RESOURCE_GROUPS.into(),
             Family::Label | Family::Weight | Family::State => "stores".into(),
         }))
+    }
+
+    /// Its path on the server. Those of PD that are relative are under `/pd/api/v1`.
+    pub fn full_path(&self) -> String {
+        format!("{}/{}", self.prefix(), self.path.trim_start_matches('/'))
+    }
+
+    fn prefix(&self) -> &'static str {
+        if self.server == Server::Pd && !self.path.starts_with('/') { "/pd/api/v1" } else { "" }
+    }
+
+    /// Names it among the untested routes.
+    pub(super) fn name(&self) -> String {
+        format!("{} /{}", self.method, self.path.trim_start_matches('/'))
     }
 
     /// A checked change has no quote, so only the variable of a store's id leaves these.
     pub(super) fn curl(&self) -> String {
         let Self { server, method, path, body } = self;
-        let base = if *server == Server::Pd { "$PD/pd/api/v1" } else { "$TIKV" };
+        let host = if *server == Server::Pd { "$PD" } else { "$TIKV" };
+        let (prefix, path) = (self.prefix(), path.trim_start_matches('/'));
         let method = if *method == "GET" { String::new() } else { format!(" -X {method}") };
         let body = body.as_ref().map_or_default(|it| format!(" -d '{it}'"));
-        format!("curl{method} {base}'/{path}'{body}").replace("''", "")
+        format!("curl{method} {host}{prefix}'/{path}'{body}").replace("''", "")
     }
 }
 

@@ -184,6 +184,7 @@ impl Runner<'_> {
                 Some(Fault::RestartStore) => self.count(STORE_RESTARTS, 1),
                 Some(Fault::RestartPd) => self.count(PD_RESTARTS, 1),
                 Some(Fault::Election) => self.count(ELECTIONS, 1),
+                Some(Fault::AddStore) => self.count("stores added", 1),
                 None => {}
             }
         }

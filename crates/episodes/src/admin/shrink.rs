@@ -1,8 +1,12 @@
 //! Smaller episodes. Each attempt needs a new cluster, so likely ones come before bisection.
 
 use super::{
-    Change, Family, Fault, Reply, Server, Step, Trace, finding::Explained, fits, model::Symptom,
-    trace::Entry, values::is_zero,
+    Change, Family, Fault, Reply, Server, Step, Trace,
+    finding::Explained,
+    fits,
+    model::Symptom,
+    trace::Entry,
+    values::{is_negative, is_zero},
 };
 use plan::episodes::runs;
 use std::time::Duration;
@@ -114,8 +118,8 @@ fn guesses(trace: &Trace, Explained { violation, cause }: &Explained) -> Vec<Vec
             }
         };
         let named = only(&is_named);
-        let zeros = only(&|it| is_zero(&it.value));
-        vec![tail(&named, 1), named, zeros, tail(&sent, 1), tail(&sent, 8), tail(&sent, 40)]
+        let lowest = only(&|it| is_zero(&it.value) || is_negative(&it.value));
+        vec![tail(&named, 1), named, lowest, tail(&sent, 1), tail(&sent, 8), tail(&sent, 40)]
     } else {
         let section = item.rsplit_once('.').map_or(item, |it| it.0).to_owned() + ".*";
         let topic = TOPICS.into_iter().find(|it| fits(it, item)).unwrap_or(&section);

@@ -30,7 +30,8 @@ fn quantity(value: &Value) -> Option<(Unit, f64)> {
             Some((Unit::Bytes, text::units::size_bytes(it)? as f64))
         }
         Value::String(it) if it.ends_with(char::is_alphabetic) => {
-            Some((Unit::Microseconds, text::units::duration(it)?.as_micros() as f64))
+            let (sign, length) = it.strip_prefix('-').map_or((1.0, &**it), |rest| (-1.0, rest));
+            Some((Unit::Microseconds, sign * text::units::duration(length)?.as_micros() as f64))
         }
         Value::String(it) => Some((Unit::Number, it.parse().ok()?)),
         _ => Some((Unit::Number, value.as_f64()?)),
@@ -67,6 +68,10 @@ pub(super) fn is_empty(value: &Value) -> bool {
 
 pub(super) fn is_zero(value: &Value) -> bool {
     quantity(value).is_some_and(|it| it.1 == 0.0)
+}
+
+pub(super) fn is_negative(value: &Value) -> bool {
+    quantity(value).is_some_and(|it| it.1 < 0.0)
 }
 
 pub(super) fn same(one: &Value, other: &Value) -> bool {
@@ -133,13 +138,23 @@ pub(super) fn zero(like: &Value) -> Option<Value> {
     quantity(like).map(|(unit, _)| written(0.0, unit, like))
 }
 
-/// Returns false if a value, which a plan may have given, is far above the server's own.
+/// A number or a duration with a minus sign, as a slip of an operator or a script may give it.
+pub(super) fn negative(like: &Value) -> Option<Value> {
+    let (unit, amount) = quantity(like).filter(|it| it.0 != Unit::Bytes)?;
+    let least = if unit == Unit::Microseconds { 1e6 } else { 1.0 };
+    match written(if amount > 0.0 { amount } else { least }, unit, like) {
+        Value::String(it) => Some(format!("-{it}").into()),
+        number => format!("-{number}").parse().ok(),
+    }
+}
+
+/// Returns false if a value, which a plan may have given, is far larger than the server's own.
 pub(super) fn is_moderate(value: &Value, listed: &Value) -> bool {
     // TiKV also reads `9G` as a size.
     let size = || Some((Unit::Bytes, text::units::size_bytes(value.as_str()?)? as f64));
     let most = quantity(listed).map_or(0.0, |it| it.1 * 4.0);
     match quantity(value).or_else(size) {
-        Some((Unit::Number, it)) => (0.0..=most.max(100.0)).contains(&it) || value == listed,
+        Some((Unit::Number, it)) => it.abs() <= most.max(100.0) || value == listed,
         Some((Unit::Bytes, it)) => it <= most.max(512.0 * MIB),
         _ => true,
     }

@@ -17,6 +17,10 @@ pub(super) const VIEWS: [SharedFact; 3] = {
     ]
 };
 
+/// The start of the items that set a limit of all stores, and of those that join later. No page of
+/// PD has to list them.
+pub(super) const ALL_LIMITS: &str = "limit.all.";
+
 /// The states of a store that is not up. PD first empties a removed store, then lists it as a
 /// tombstone, and forgets it on request.
 pub(super) const REMOVED: &str = "removed";

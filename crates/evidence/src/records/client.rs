@@ -1,10 +1,11 @@
 //! What a run records of the client under test. The two events of the [`ClientReport`] enclose the
-//! requests that test its recovery after healing.
+//! requests that test its recovery after healing. [`PdReads`] come from the tester's clients of PD.
 
 use crate::Record;
 use findings::progress::Attempts;
 use liveness::FailureStreak;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// What a run saw of its client.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -87,4 +88,23 @@ pub struct ClientExit {
 
 impl Record for ClientReport {
     const NAME: &str = "client-recovery";
+}
+
+/// The read-only requests that one member of PD got during a start or an election.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", default)]
+pub struct PdReads {
+    /// The member's address.
+    pub member: String,
+    /// True if the member was starting. Otherwise PD had no leader.
+    pub is_starting: bool,
+    /// The number of responses, including errors.
+    pub responses: u64,
+    /// The first response of each page whose handler panicked, by the page's path.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub panics: BTreeMap<String, String>,
+}
+
+impl Record for PdReads {
+    const NAME: &str = "pd-reads";
 }

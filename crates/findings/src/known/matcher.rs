@@ -34,6 +34,8 @@ pub struct Circumstances {
     pub client: String,
     /// The name of each fault, and when it began.
     pub faults: Vec<(String, u64)>,
+    /// When the first fault began that restarts PD or can make it elect.
+    pub pd_fault_ns: Option<u64>,
     /// The needs that its header and its measurements show.
     pub had: Vec<Need<'static>>,
     /// The settings that known bugs need, and that were false on every store.

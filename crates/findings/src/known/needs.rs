@@ -22,6 +22,8 @@ pub enum Need<'a> {
     LeaderTransfer,
     /// An earlier power failure of all servers.
     PowerFailure,
+    /// An earlier fault that restarts PD or makes it elect, or a search of administration.
+    PdElection,
     /// So many gets on batched streams, alongside async or one-phase commits, that TiKV merges them.
     MergedGets,
     /// A setting of TiKV that is not false on every store.
@@ -47,6 +49,10 @@ impl Need<'_> {
                 run.had.contains(&Need::LeaderTransfer) || run.faults_before(finding).count() > 0
             }
             Self::PowerFailure => run.faults_before(finding).any(|name| name == "power-failure"),
+            Self::PdElection => {
+                let at_ns = finding.at_ns.unwrap_or(u64::MAX);
+                run.had.contains(&Need::PdElection) || run.pd_fault_ns.is_some_and(|ns| ns <= at_ns)
+            }
             Self::Setting(key) => run.switched_off.iter().all(|off| off != key),
         }
     }
@@ -61,6 +67,7 @@ impl fmt::Display for Need<'_> {
             Self::ChangeFeed => "a change feed",
             Self::LeaderTransfer => "a leader transfer",
             Self::PowerFailure => "a power failure soon after a restart",
+            Self::PdElection => "a restart or an election of PD",
             Self::MergedGets => "a busy read pool, and async or one-phase commit",
             Self::Setting(key) => return write!(f, "`{key}` left on"),
         })
@@ -98,7 +105,12 @@ mod tests {
             faults: vec![(fault.into(), begin_ns)],
             ..Circumstances::default()
         };
+        let after_pd = |ns| Circumstances { pd_fault_ns: Some(ns), ..Circumstances::default() };
         for (name, run, is_known) in [
+            ("pd-query-region-panic", after_pd(1), true),
+            ("pd-query-region-panic", after_pd(6), false),
+            ("pd-query-region-panic", after("kill-one", 1), false),
+            ("pd-query-region-panic", had(Need::PdElection), true),
             ("follower-read-index-panic", had(Need::ReplicaReads), true),
             ("follower-read-index-panic", after("pause-one", 1), false),
             ("feed-lock-panic", had(Need::ChangeFeed), true),

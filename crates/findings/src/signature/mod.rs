@@ -42,6 +42,16 @@ pub fn shortened(message: &str, length_max: usize) -> String {
     if words(&start) == whole { start + "…" } else { format!("{start}{IN_SHORT}{whole}") }
 }
 
+/// Returns the message of the panic that PD caught, if this is its HTTP response to one. The core
+/// API sends the message and the stack. The resource manager sends nothing.
+pub fn caught_panic(status: u16, body: &str) -> Option<&str> {
+    match (status, body) {
+        (500, "") => Some("its message is in PD's output"),
+        (500, _) => body.strip_prefix("PANIC: ")?.lines().next(),
+        _ => None,
+    }
+}
+
 /// Splits a quote into its message and its location.
 pub(crate) fn split_quote(quote: &str) -> (&str, Option<&str>) {
     let is_location = |text: &str| {

@@ -108,6 +108,7 @@ impl Default for NemesisConfig {
             pause_ms_min: times.pause_ms_min,
             pause_ms_max: times.pause_ms_max,
             clock_drift_percent: None,
+            polls_pd: false,
         }
     }
 }

@@ -235,6 +235,9 @@ pub struct NemesisConfig {
     /// The largest drift that `clock-skew` draws, instead of what leases tolerate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock_drift_percent: Option<u32>,
+    /// True if a real PD gets read-only requests while it starts or elects. Only searches set it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub polls_pd: bool,
 }
 
 impl WorkloadConfig {

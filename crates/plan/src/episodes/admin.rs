@@ -42,10 +42,12 @@ pub enum Family {
     Label,
     /// `weight.STORE`
     Weight,
-    /// `limit.STORE.TYPE`
+    /// `limit.STORE.TYPE`, or `limit.all.TYPE` for all present and future stores
     Limit,
     /// `state.STORE`
     State,
+    /// `resource.NAME`, a resource group
+    Resource,
 }
 
 /// One request of an operator.
@@ -68,6 +70,7 @@ pub enum Fault {
     RestartStore,
     RestartPd,
     Election,
+    AddStore,
 }
 
 /// Changes that several clients send concurrently, during the fault if there is one.
@@ -98,6 +101,8 @@ impl Family {
             ["group", _] => Self::Group,
             ["scheduler", _] => Self::Scheduler,
             ["option", _, _] => Self::Option,
+            ["resource", _] => Self::Resource,
+            ["limit", "all", _] => Self::Limit,
             [_, store, ..] if store.parse::<u8>().is_err() => return None,
             ["eviction", _] => Self::Eviction,
             ["label", _, _] => Self::Label,

@@ -2,7 +2,10 @@
 //!
 //! In: a client for each member of PD, so that one which wrongly takes itself for the leader is
 //! asked too. Out: their answers in the history, a line about once a second. They decide nothing:
-//! `judge` does, from the history.
+//! `judge` does, from the history. Whenever no member gives one, or a member starts, `pd_reads` also
+//! calls PD's other read-only methods.
+
+mod pd_reads;
 
 use super::observer::{Observer, Step};
 use crate::{recording::Recording, stage::session::Session};
@@ -13,6 +16,7 @@ use histories::{
     FaultEvent, FaultStep, What,
     fault::field::{self, GivenTimestamp},
 };
+use pd_reads::LastTimestamp;
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::watch,
@@ -34,10 +38,15 @@ impl Askers {
     /// Asks each member of PD if the plan has faults that may confuse them.
     pub fn begin(session: &Session<'_>) -> Self {
         let (mut asking, stop, stage) = (JoinSet::new(), watch::Sender::new(false), session.stage);
+        let last = LastTimestamp::default();
         for member in stage.cluster.pd_endpoints().iter().filter(|_| stage.plan.affects_pd()) {
+            if let Some(polling) = pd_reads::poll(session, member, &last, stop.subscribe()) {
+                asking.spawn(polling);
+            }
             let client = TimestampClient::new(member, stage.cluster.security(), TIMESTAMP_WITHIN);
             let (recording, stop) = (Arc::clone(session.recording), stop.subscribe());
-            asking.spawn(async move { ask(&recording, stop, Oracle::Member(client.into())).await });
+            let oracle = Oracle::Member(client.into(), last.clone());
+            asking.spawn(async move { ask(&recording, stop, oracle).await });
         }
         Self(asking, stop)
     }
@@ -53,7 +62,7 @@ impl<'a> Observer<'a> for Askers {
 /// The source of timestamps.
 pub enum Oracle {
     /// A member of PD.
-    Member(Box<TimestampClient>),
+    Member(Box<TimestampClient>, LastTimestamp),
     /// A member of the simulated PD.
     Simulated(Simulation, u32),
 }
@@ -62,7 +71,7 @@ impl Oracle {
     /// The next timestamp, its physical and its logical part; `None` if there is none now.
     async fn next(&mut self) -> Option<(i64, i64)> {
         match self {
-            Self::Member(client) => client.next().await,
+            Self::Member(client, last) => client.next().await.inspect(|_| last.renew()),
             Self::Simulated(simulation, member) => simulation.timestamp(*member).await,
         }
     }

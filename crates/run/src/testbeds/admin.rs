@@ -1,4 +1,4 @@
-//! The cluster on which episodes of administration run: its HTTP ports, restarts and elections.
+//! The cluster on which episodes of administration run: its HTTP ports, and its faults.
 
 #[cfg(test)]
 mod tests;
@@ -72,11 +72,16 @@ pub fn run(
     Ok(admin::run(&goal, &mut cluster, observer))
 }
 
+/// Returns the stores in the order of their first start.
+fn stores_of(target: &UnderTest, runtime: &Handle) -> Option<Vec<ProcessEntry>> {
+    let mut stores = runtime.block_on(target.with_local(|it, _| it.describe())).ok()??.stores;
+    stores.sort_by_key(|it| (it.data_dir.as_os_str().len(), it.data_dir.clone()));
+    Some(stores)
+}
+
 impl Ports {
     pub fn of(target: &UnderTest, runtime: &Handle) -> Result<Self, String> {
-        let file = runtime.block_on(target.with_local(|it, _| it.describe())).ok().flatten();
-        let mut stores = file.ok_or("the tester did not start these servers")?.stores;
-        stores.sort_by_key(|it| (it.data_dir.as_os_str().len(), it.data_dir.clone()));
+        let stores = stores_of(target, runtime).ok_or("the tester did not start these servers")?;
         Self::new(target.pd().clone(), target.pd_endpoints().to_vec(), stores, runtime)
     }
 
@@ -103,14 +108,12 @@ impl Ports {
 
     /// Each client has its own member of PD, which forwards to the leader.
     async fn call(&self, client: usize, request: &Request) -> Reply {
-        let base = match request.server {
-            Server::Pd => {
-                format!("{}/pd/api/v1", self.pds[(self.leader + client) % self.pds.len()])
-            }
+        let host = match request.server {
+            Server::Pd => self.pds[(self.leader + client) % self.pds.len()].clone(),
             Server::Store => self.stores().swap_remove(0),
         };
         let method = request.method.parse().unwrap_or_default();
-        let call = self.http.request(method, format!("http://{base}/{}", request.path));
+        let call = self.http.request(method, format!("http://{host}{}", request.full_path()));
         let reply = async {
             let response = call.body(request.body.clone().unwrap_or_default()).send().await?;
             Ok(Reply { status: response.status().as_u16(), text: response.text().await? })
@@ -183,7 +186,9 @@ impl Bed for AdminCluster<'_> {
         // The exits of the old cluster are forgotten once the run has recorded them.
         poll_until_blocking(RESPONSE_WITHIN, STAGGER, || self.target.unreported_exit().is_none());
         runtime.block_on(self.target.restart_crashed()).map_err(other)?;
-        runtime.block_on(self.target.await_healthy(HEALTHY_WITHIN)).map_err(other)
+        runtime.block_on(self.target.await_healthy(HEALTHY_WITHIN)).map_err(other)?;
+        self.note_stores();
+        Ok(())
     }
 
     fn perform(
@@ -197,7 +202,11 @@ impl Bed for AdminCluster<'_> {
             ports.call(client, request).await
         });
         self.history.count(all.len() as u64);
-        ports.runtime.block_on(join(join_all(calls), self.inject(fault)))
+        let performed = ports.runtime.block_on(join(join_all(calls), self.inject(fault)));
+        if fault == Some(Fault::AddStore) {
+            self.note_stores();
+        }
+        performed
     }
 
     fn check_exits(&mut self, is_patient: bool) -> Result<(), Trouble> {
@@ -209,10 +218,19 @@ impl Bed for AdminCluster<'_> {
 }
 
 impl AdminCluster<'_> {
+    fn note_stores(&mut self) {
+        if let Some(stores) = stores_of(self.target, &self.ports.runtime) {
+            self.ports.stores = stores;
+        }
+    }
+
     async fn inject(&self, fault: Option<Fault>) -> Result<(), Trouble> {
         let (stores, pds) = match fault {
             None => return Ok(()),
             Some(Fault::Election) => return self.ports.elect().await,
+            Some(Fault::AddStore) => {
+                return self.change(|it| it.add_store(None).map(drop).map_err(other)).await;
+            }
             Some(Fault::RestartStore) => {
                 (Vec::from_iter(self.ports.stores[0].store_id), Vec::new())
             }

@@ -92,6 +92,7 @@ fn each_flaw_is_found_and_shrunk_and_the_search_goes_on() {
         (Flaw::ChangesAnother, "unrequested change of tikv.fixed", 1),
         (Flaw::KeepsDefaultRule, "conflicting views of pd.replication.max-replicas", 1),
         (Flaw::Crashes, "server crash", 1),
+        (Flaw::CrashesLater, "server crash", 1),
         (Flaw::CannotRestart, "server crash", 2),
         (Flaw::Hangs, "unresponsive server", 1),
     ] {
@@ -170,6 +171,8 @@ fn a_plan_cannot_send_a_huge_value_or_an_unlisted_setting() {
     for change in [
         Change::new("tikv.gc.batch-keys", 1_000_000),
         Change::new("tikv.gc.batch-keys", "1000000"),
+        Change::new("tikv.gc.batch-keys", -1),
+        Change::new("pd.replication.max-replicas", -1_000_000),
         Change::new("tikv.size", "9T"),
         Change::new("tikv.hidden", 1),
         Change::new("option.label-scheduler.batch", 1_000_000),
@@ -216,6 +219,11 @@ fn each_known_bug_is_recognised_in_its_trace_from_real_servers_and_only_by_its_c
     let panic = r#"`Err` value: JemallocError("failed to set prof sample: `newlen` is invalid")"#;
     official.trace.end = Some(trace::End::Crash(panic.into()));
     assert_eq!(known(&official).as_deref(), Some("profiling-sample-panic"));
+    let mut positive = recorded("pd-negative-hot-history");
+    for change in positive.trace.entries.iter_mut().flat_map(|it| &mut it.step.changes) {
+        change.value = "1s".into();
+    }
+    assert_eq!(known(&positive), None);
     let mut still_matched = recorded("pd-drops-unmatched-rule");
     still_matched.trace.entries.remove(2);
     assert_eq!(known(&still_matched), None);
@@ -309,6 +317,34 @@ fn a_default_may_follow_its_source_only_until_it_is_set() {
             serde_json::from_value(json!({ "first": {}, "entries": entries })).expect("a trace");
         assert_eq!(trace.reports().expect("well formed").1.len(), failures);
     }
+}
+
+#[test]
+fn a_caught_panic_is_a_failure_and_known_only_in_raw_mode() {
+    let (_, reports, _) = searched(Some(Flaw::PanicsOnRawMode));
+    let found: Vec<_> = reports.iter().map(|it| (it.severity, it.known.as_deref())).collect();
+    assert_eq!(found, [(Severity::Crash, Some("pd-raw-resource-group"))]);
+    let mut trace = recorded("pd-raw-resource-group").trace;
+    let last = trace.entries.len() - 1;
+    trace.entries[last].step.changes[0].value["mode"] = 1.into();
+    assert_eq!(trace.explained().map(|it| it.cause.is_some()).collect::<Vec<_>>(), [false]);
+    trace.entries[last].replies[0].text = "only RU mode is supported".into();
+    assert_eq!(trace.explained().count(), 0);
+}
+
+#[test]
+fn a_negative_value_has_the_type_of_its_setting() {
+    for (like, negative) in [
+        (json!("5m0s"), json!("-300s")),
+        (json!("0s"), json!("-1s")),
+        (json!(0.5), json!(-0.5)),
+        (json!(0), json!(-1)),
+        (json!("7"), json!("-7")),
+    ] {
+        assert!(values::is_negative(&negative) && values::is_moderate(&negative, &like));
+        assert_eq!(values::negative(&like), Some(negative));
+    }
+    assert!(["1MiB", "true"].iter().all(|it| values::negative(&json!(it)).is_none()));
 }
 
 #[test]

@@ -32,6 +32,13 @@ pub enum Flaw {
     FailsWithoutStore,
     /// A fault of PD damages its stored evictions, unless a request comes before the next fault.
     ForgetsEvictionsLater,
+    /// Each start of PD forgets the limit of future stores.
+    ForgetsLimit,
+    /// Only the first stores get a limit of all.
+    IgnoresLimit,
+    /// A negative duration ends PD a few seconds later.
+    CrashesLater,
+    PanicsOnRawMode,
     /// These are no bugs.
     NeverEmptiesStores,
     DropsResponses,
@@ -54,6 +61,7 @@ pub struct StandIn {
     pub takes_orders: bool,
     pub stores: Option<Stores>,
     has_failed: bool,
+    crashes_at: Option<Duration>,
     /// What the last fault has damaged.
     damaged: Value,
 }
@@ -83,6 +91,9 @@ impl StandIn {
             }
             "replication.max-replicas" if !self.has(Flaw::KeepsDefaultRule) => {
                 self.state["rules"]["pd/default"]["count"] = value.clone();
+            }
+            "wait" if self.has(Flaw::CrashesLater) && value.as_str()?.starts_with('-') => {
+                self.crashes_at = Some(self.now + Duration::from_secs(3));
             }
             "fixed" => return None,
             _ => {}
@@ -139,14 +150,18 @@ impl Servers for StandIn {
     }
 
     fn stores(&self) -> Vec<String> {
-        self.stores.iter().flat_map(|_| ["1".into(), "2".into()]).collect()
+        self.stores.iter().flat_map(|it| it.limits.keys().cloned()).collect()
     }
 
     fn send(&mut self, request: &Request) -> Reply {
         self.now += Duration::from_millis(20);
         self.bodies.extend(request.body.clone());
         let is_dropped = request.body.is_some() && self.bodies.len().is_multiple_of(50);
+        let is_raw = request.body.as_ref().is_some_and(|it| it.contains(r#""mode":2"#));
         match self.respond(request) {
+            _ if is_raw && self.has(Flaw::PanicsOnRawMode) => {
+                Reply { status: 500, text: String::new() }
+            }
             _ if self.is_triggered(Flaw::Hangs) || self.is_triggered(Flaw::HangsOnce) => {
                 Reply::default()
             }
@@ -175,7 +190,7 @@ impl Bed for StandIn {
         self.now += Duration::from_secs(2);
         self.flaw =
             self.flaw.filter(|_| self.state.is_null() || !self.is_triggered(Flaw::HangsOnce));
-        (self.has_failed, self.damaged) = (false, Value::Null);
+        (self.has_failed, self.crashes_at, self.damaged) = (false, None, Value::Null);
         self.stores = self.stores.take().map(|_| Stores::default());
         self.state = json!({
             "pd": { "replication": { "max-replicas": 3 }, "wait": "1m0s", "on": "true" },
@@ -199,6 +214,9 @@ impl Bed for StandIn {
     ) -> (Vec<Reply>, Result<(), Trouble>) {
         let before = self.state["pd"].clone();
         let replies = all.iter().map(|it| self.send(it)).collect();
+        if let Some((stores, fault)) = self.stores.as_mut().zip(fault) {
+            stores.undergo(fault, self.flaw);
+        }
         if let Some(stores) = self.stores.as_mut().filter(|it| it.is_forgotten)
             && matches!(fault, Some(Fault::RestartPd | Fault::Election))
         {
@@ -243,7 +261,7 @@ impl Bed for StandIn {
     }
 
     fn check_exits(&mut self, _: bool) -> Result<(), Trouble> {
-        if self.is_triggered(Flaw::Crashes) {
+        if self.is_triggered(Flaw::Crashes) || self.crashes_at.is_some_and(|at| at <= self.now) {
             Err(Trouble::Crash("`$(id)`".into()))
         } else {
             Ok(())

@@ -3,6 +3,7 @@
 
 pub(crate) mod client_calls;
 pub(crate) mod invariants;
+pub(crate) mod pd_reads;
 pub(crate) mod recovery;
 pub(crate) mod scenario;
 pub(crate) mod timestamps;

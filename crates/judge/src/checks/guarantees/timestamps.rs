@@ -1,8 +1,9 @@
 //! Checks that PD's timestamps are unique, and never go backwards.
 //!
 //! `measurements::timestamps` examines the timestamps that the run recorded. This check turns its
-//! result into a finding.
+//! result into a finding. It also reports on the `pd_reads` that the same clients made.
 
+use super::pd_reads::CaughtPanics;
 use crate::{
     checks::{
         check::{Check, Outcome, SoFar, announced},
@@ -17,7 +18,10 @@ use findings::{Finding, Kind};
 use histories::{Attempt, EventRef};
 
 #[derive(Clone, Default)]
-pub(crate) struct TimestampCheck(TimestampFinder);
+pub(crate) struct TimestampCheck {
+    timestamps: TimestampFinder,
+    panics: CaughtPanics,
+}
 
 impl EventReader for TimestampCheck {
     fn reads_operations(&self) -> bool {
@@ -25,8 +29,8 @@ impl EventReader for TimestampCheck {
     }
 
     fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
-        self.0.observe(event);
-        Ok(())
+        self.timestamps.observe(event);
+        self.panics.observe(event)
     }
 }
 
@@ -46,10 +50,10 @@ impl Check for TimestampCheck {
     }
 
     fn finish(self, _: &Facts<'_>) -> Outcome<Self::Report> {
-        let Some(timestamps) = self.0.finish() else { return Outcome::default() };
-        Outcome::of(finding(&timestamps))
-            .covering("timestamps", timestamps.given)
-            .with_report(Some(timestamps))
+        let mut outcome = self.panics.finish();
+        let Some(timestamps) = self.timestamps.finish() else { return outcome.with_report(None) };
+        outcome.findings.extend(finding(&timestamps));
+        outcome.covering("timestamps", timestamps.given).with_report(Some(timestamps))
     }
 }
 

@@ -3,15 +3,18 @@
 //! A timeout names the key's last lock. If its holder had released that lock long before, and nobody
 //! else was granted one, the store should have woken the waiter.
 //!
-//! A store wakes only the first waiter at once. The others can be left to their timeouts if that one
-//! gives up, which is a warning. A release that woke no waiter at all is a finding.
+//! A store wakes only the first waiter at once. After an ordinary one, a timer wakes the others, and
+//! a fair one may be granted a missing key without a lock. So a sleeper is only a warning, unless
+//! the release woke no waiter at all, or only fair ones that failed.
 
 use super::{Judged, MS, Suspect, at, recent::Recent};
 use crate::{checks::check::stall, measurements::traffic::Window};
-use findings::Kind;
+use findings::{Finding, Kind};
 use histories::jsonl::Text;
 use transactions::evidence::{Release, Sent, WAIT_MS_MAX, Wait, WaitEnd};
 
+/// The registered bug in which a fair waiter that fails does not wake the next one.
+const FREE_KEY: &str = "waiter-on-free-key";
 /// A store wakes all waiters 20 ms after a release, unless it is configured otherwise. This must
 /// stay well below the usual timeout of a wait, which is 250 ms.
 const WOKEN_WITHIN_NS: u64 = 150 * MS;
@@ -53,35 +56,76 @@ pub(super) fn judge<'a>(wait: &'a Wait, recent: &Recent<'a>) -> Judged {
         "a wait for {key} on store-{store} timed out at {}, {free_ms} ms after the key was released",
         at(ended_ns)
     );
-    let proof = woke_nobody(wait, key, first_release, recent).then(|| {
+    let finding = if woke_nobody(wait, key, first_release, recent) {
         let sentence = format!("{example}, and that release woke no waiter");
-        let finding = stall(Kind::Stall, "lost wake-up", sentence).at(Some(ended_ns));
-        (Box::new(finding), Window { begin_ns: sent_ns, end_ns: ended_ns })
-    });
+        Some(stall(Kind::Stall, "lost wake-up", sentence))
+    } else if woke_only_failures(wait, key, first_release, recent) {
+        let sentence = format!("{example}; a fair waiter before it failed, and did not wake it");
+        let finding = stall(Kind::Stall, "waiter on a free key", sentence);
+        Some(Finding { cause: Some(FREE_KEY.into()), ..finding })
+    } else {
+        None
+    };
+    let window = Window { begin_ns: sent_ns, end_ns: ended_ns };
+    let proof = finding.map(|finding| (Box::new(finding.at(Some(ended_ns))), window));
     Judged::Suspect(Suspect { name: "a waiter slept on a free key", example, proof })
 }
 
 /// Returns true if a release certainly found a waiter in the key's queue, and took none out of it.
 fn woke_nobody(wait: &Wait, key: &Text, release: &Release, recent: &Recent<'_>) -> bool {
-    let Sent { store, sent_ns, ended_ns, .. } = wait.request;
     // A punctual timeout shows that the store had queued the request this soon.
-    let was_queued = ended_ns >= wait.due_ns()
+    let was_queued =
+        wait.request.sent_ns.saturating_add(PUNCTUAL_WITHIN_NS) <= release.request.sent_ns;
+    // An ordinary waiter that is woken gets a conflict. A fair one can meet the next lock.
+    let has_slept = |other: &Wait| !other.is_fair && matches!(other.end, WaitEnd::Locked { .. });
+    was_queued && is_conclusive(wait, release) && rivals(wait, key, release, recent).all(has_slept)
+}
+
+/// Returns true if a release can have woken only fair waiters that failed, and they did so in time.
+///
+/// A correct store takes the next waiter out of the queue before it responds to such a failure, and
+/// hands the key's latch on, so that no other lock comes between. A waiter that has left the queue
+/// no longer times out. This depends on the order of events alone, and so holds on a slow machine.
+fn woke_only_failures(wait: &Wait, key: &Text, release: &Release, recent: &Recent<'_>) -> bool {
+    let Sent { start_ts: holder, sent_ns: released_ns, .. } = release.request;
+    let has_failed = |other: &Wait| {
+        other.is_fair
+            && other.end == WaitEnd::Refused
+            && other.request.ended_ns.saturating_add(PUNCTUAL_WITHIN_NS) <= wait.due_ns()
+    };
+    let has_slept =
+        |other: &Wait| matches!(other.end, WaitEnd::Locked { .. } | WaitEnd::Deadlock(_));
+    let was_open =
+        |other: &Wait| (other.request.sent_ns..other.request.ended_ns).contains(&released_ns);
+    let others = || rivals(wait, key, release, recent).filter(|it| it.request.start_ts != holder);
+    is_conclusive(wait, release)
+        && others().all(|other| has_failed(other) || has_slept(other))
+        && others().any(|other| has_failed(other) && was_open(other))
+}
+
+/// Returns true if the wait lasted for as long as it asked to, and the release left no lock. A
+/// pessimistic rollback succeeds even if it leaves a prewritten or renewed one.
+fn is_conclusive(wait: &Wait, release: &Release) -> bool {
+    wait.request.ended_ns >= wait.due_ns()
         && wait.timeout_ms <= STORE_TIMEOUT_MS
-        && sent_ns.saturating_add(PUNCTUAL_WITHIN_NS) <= release.request.sent_ns;
-    // A pessimistic rollback succeeds even if it leaves a prewritten or renewed lock.
-    let is_final = release.for_update_ts.is_none();
-    let may_have_been_woken = |other: &Wait| {
-        let Sent { keys, sent_ns: begin_ns, ended_ns: end_ns, .. } = &other.request;
+        && release.for_update_ts.is_none()
+}
+
+/// The other requests for the key that may have been in its queue between a wait and a release.
+fn rivals<'a>(
+    wait: &'a Wait,
+    key: &'a Text,
+    release: &'a Release,
+    recent: &'a Recent<'a>,
+) -> impl Iterator<Item = &'a Wait> {
+    recent.waits().filter(move |other| {
+        let Sent { store, keys, sent_ns, ended_ns, .. } = &other.request;
         // A request whose connection broke may wait on.
         let lingers_ns = if other.end.is_served() { 0 } else { WAIT_MS_MAX * MS };
-        // An ordinary waiter that is woken gets a conflict. A fair one can meet the next lock.
-        let has_slept = !other.is_fair && matches!(other.end, WaitEnd::Locked { .. });
-        other.request.store == store
+        !std::ptr::eq(*other, wait)
+            && *store == wait.request.store
             && keys.contains(key)
-            && *begin_ns <= release.request.ended_ns
-            && end_ns.saturating_add(lingers_ns) >= sent_ns
-            && !has_slept
-    };
-    let mut others = recent.waits().filter(|other| !std::ptr::eq(*other, wait));
-    was_queued && is_final && !others.any(may_have_been_woken)
+            && *sent_ns <= release.request.ended_ns
+            && ended_ns.saturating_add(lingers_ns) >= wait.request.sent_ns
+    })
 }

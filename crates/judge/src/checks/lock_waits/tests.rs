@@ -117,8 +117,9 @@ fn a_waiter_that_sleeps_on_a_free_key_is_stuck_only_if_the_release_woke_nobody()
     assert_eq!(with(&[asleep.clone()], 5_100..5_110, None), (Valid, 1), "it may have been woken");
     asleep["is-fair"] = false.into();
     assert_eq!(with(&[asleep], 5_100..5_110, None), (Stuck, 0));
-    let woken = wait(3, "a", 5_020..5_120, "refused");
-    assert_eq!(with(&[woken], 5_100..5_110, None), (Valid, 1), "the first waiter gave up");
+    let mut woken = wait(3, "a", 5_020..5_120, "refused");
+    woken["is-fair"] = false.into();
+    assert_eq!(with(&[woken], 5_100..5_110, None), (Valid, 1), "a late timer may be the cause");
     assert_eq!(with(&[], 5_010..5_020, None), (Valid, 1), "it may have met a later lock");
     assert_eq!(with(&[], 5_100..5_110, Some(9)), (Valid, 1));
     assert_eq!(with(&[], 5_100..5_110, Some(8)), (Valid, 0), "the lock is newer");
@@ -130,6 +131,48 @@ fn a_waiter_that_sleeps_on_a_free_key_is_stuck_only_if_the_release_woke_nobody()
         let taken = wait(taker, "a", 5_050..5_120, "granted");
         assert_eq!(with(&[taken], 5_100..5_110, None), (Valid, 0), "{taker} has the lock");
     }
+}
+
+/// A waiter times out long after a commit, alongside these requests.
+fn sleeper(others: &[Value]) -> Vec<Value> {
+    let locked = json!({ "locked": { "key": "a", "holder": 2 } });
+    let waits = [&[wait(1, "a", 4_905_000..4_906_005, locked)], others].concat();
+    let release = json!({ "request": sent(2, "a", 4_905_100..4_905_110) });
+    record(4_910, json!({ "waits": waits, "releases": [release] }))
+}
+
+pub(crate) fn known_sleeper() -> Vec<Value> {
+    sleeper(&[wait(3, "a", 4_905_020..4_905_120, "refused")])
+}
+
+#[test]
+fn a_sleeper_is_the_known_one_only_if_its_release_woke_fair_waiters_that_failed_in_time() {
+    let found = |events: &[Value]| -> Vec<_> {
+        let findings = assess(events).findings.into_iter();
+        findings.filter(|it| it.check == NAME).map(|it| it.known).collect()
+    };
+    let other = |ms: Range<u64>, is_fair: bool, end: Value| {
+        let mut other = wait(4, "a", ms.start + 4_905_000..ms.end + 4_905_000, end);
+        other["is-fair"] = is_fair.into();
+        other
+    };
+    let (known, failed) =
+        ([Some("waiter-on-free-key".to_owned())], other(20..120, true, "refused".into()));
+    let locked = json!({ "locked": { "key": "a", "holder": 2 } });
+    assert_eq!(found(&known_sleeper()), known);
+    assert_eq!(found(&sleeper(&[failed.clone(), other(30..130, true, locked)])), known);
+    assert_eq!(found(&sleeper(&[])), [None], "the release woke nobody");
+    for (next, why) in [
+        (other(30..130, false, "refused".into()), "a timer wakes those after an ordinary waiter"),
+        (other(30..990, true, "refused".into()), "the store was slow to pass the wake-up on"),
+        (other(30..130, true, "failed".into()), "a region error wakes nobody"),
+        (other(30..130, true, "granted".into()), "the key is taken, or was missing"),
+    ] {
+        assert_eq!(found(&sleeper(&[failed.clone(), next])), [], "{why}");
+    }
+    let latecomer = other(105..120, true, "refused".into());
+    assert_eq!(found(&sleeper(&[latecomer])), [], "it may never have waited");
+    assert_eq!(found(&[pause(4_903, 4_904), known_sleeper()].concat()), [], "a fault was close");
 }
 
 fn hang(at_s: u64, waits: &[Value]) -> Vec<Value> {

@@ -7,10 +7,12 @@ pub(crate) mod feed_tests;
 mod gets;
 pub(crate) mod lagging_leader;
 pub(crate) mod merged_gets;
+mod raw_calls;
 pub mod restores;
 pub(crate) mod stock_scans;
 #[cfg(test)]
 pub(crate) mod tests;
+pub(crate) mod vm_pause;
 
 use crate::Verdict;
 use evidence::{
@@ -54,8 +56,11 @@ impl Verdict {
         let library =
             self.reports.interleavings.iter().filter_map(|search| search.totals.library.as_ref());
         let library = library.map(|(name, version)| Build::new(name, version, ""));
+        let faults = self.nemesis.faults.iter().map(|fault| &fault.seen);
+        let of_pd = faults.filter(|seen| seen.requested().is_some_and(|it| unsettles_pd(&it)));
         Circumstances {
             builds: servers.chain(library).collect(),
+            pd_fault_ns: of_pd.map(|seen| seen.begin_ns).min(),
             faults: self
                 .nemesis
                 .faults
@@ -65,6 +70,12 @@ impl Verdict {
             ..Circumstances::default()
         }
     }
+}
+
+fn unsettles_pd(fault: &nemesis::Fault) -> bool {
+    fault.impairs_pd()
+        || fault.action == plan::Verb::TransferPdLeader
+        || fault.is(plan::Verb::PowerFailure, plan::Who::All)
 }
 
 pub(crate) fn circumstances(header: &Header, measured: &Verdict) -> Circumstances {
@@ -88,6 +99,7 @@ fn needs_met(header: &Header, measured: &Verdict) -> Vec<Need<'static>> {
         (Need::ChangeFeed, header.promises(Promise::CHANGE_FEED) || has_subscribed),
         (Need::LeaderTransfer, moves_leaders),
         (Need::MergedGets, merges_gets(header, measured)),
+        (Need::PdElection, header.promises(Promise::ADMIN_SEARCH)),
     ];
     all.into_iter().filter_map(|(need, is_met)| is_met.then_some(need)).collect()
 }
