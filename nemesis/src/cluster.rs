@@ -12,7 +12,7 @@ use crate::{
 };
 use futures::future::BoxFuture;
 use serde::Serialize;
-use std::fmt;
+use std::{fmt, time::Duration};
 use text::words::counted;
 
 /// A cluster that can be observed, and that faults act on.
@@ -47,6 +47,16 @@ pub trait Cluster: Send + Sync {
     /// Resumes stores (SIGCONT) and waits until each is seen running or gone. A store that runs is
     /// left as it is.
     fn resume(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>>;
+
+    /// Like [`Self::resume`], but their monotonic clocks have missed this much of the pause. Also
+    /// returns true if each store was then seen to read such a clock.
+    fn resume_vms(
+        &self,
+        _stores: Vec<StoreId>,
+        _missed: Duration,
+    ) -> Pending<'_, (Vec<SeenProcess>, bool)> {
+        unsupported("stop the clocks of stores")
+    }
 
     /// Resumes every paused store, at once and without a runtime: the last way out.
     fn resume_all_now(&self);

@@ -26,7 +26,7 @@ pub use fault::{
     capability::{Capabilities, Capability, Possible},
     deck::{Deck, FaultsError, did_you_mean},
     failpoint::{Failpoint, Requests},
-    forms::{DiskErrors, FailingOperation, Shape},
+    forms::{BackupFault, DiskErrors, FailingOperation, Shape},
     operation::{ChangeState, Operation},
     spec::{FaultSpec, Layer, Search, Topology, Victim, Victims},
     traits::{Confirmation, Family, VotersLost},

@@ -171,6 +171,34 @@ touch "$data.ran"; $serve "$@""#;
 }
 
 #[test]
+#[ignore = "long: runs real clusters"]
+fn a_store_that_starts_without_pd_may_give_up_but_not_crash_and_is_started_again() {
+    for (message, wanted) in [("connection refused", 0), ("the channel is dropped", 3)] {
+        let place = Place::new();
+        let body = format!(
+            r#"if [ -n "$data" ] && grep -q 'killed PD' said.txt && ! grep -q 'restarted PD' said.txt \
+    && mkdir crashed; then fatal '[lib.rs:563] ["{message}"]'; exit 1; fi
+$serve "$@""#
+        );
+        let programs = scripted(&place, "tikv-server", &body);
+        let flags = format!("--target binaries {programs} --nemesis kill@follower,kill-pd {SMALL}");
+        let (_, drawn) = place.run(&format!("plan draw {flags} --time 12"));
+        let mut plan: Value = serde_json::from_str(&drawn).expect("a plan");
+        plan["faults"] = json!([
+            {"begin-ms": 500, "fault": "kill@follower", "length-ms": 2_000},
+            {"begin-ms": 1_000, "fault": "kill-pd", "length-ms": 4_000, "overlaps": true},
+        ]);
+        fs::write(place.at("plan.json"), plan.to_string()).expect("written");
+        let code = place.start(&format!("replay plan.json {programs}")).wait().expect("it ends");
+        assert_eq!(code.code(), Some(wanted), "{}", place.said());
+        assert!(place.at("crashed").exists(), "no store started while PD was down");
+        assert_prints(&place.said(), &["restarted store-"]);
+        assert_eq!(place.said().contains("failed to restart"), wanted == 3, "{}", place.said());
+        assert_eq!(place.verdict_json()["key-counts"], json!({ "before": 20, "after": 21 }));
+    }
+}
+
+#[test]
 #[ignore = "needs FUSE and mount namespaces"]
 fn a_store_that_exits_long_after_an_injected_error_is_excused_and_restarted() {
     let place = Place::new();

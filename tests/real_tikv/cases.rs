@@ -5,6 +5,7 @@ mod lease_drift;
 mod server_side;
 mod transaction_findings;
 mod transport;
+mod vm_pause;
 
 use super::{case::Case, execution};
 

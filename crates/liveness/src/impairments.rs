@@ -2,6 +2,7 @@
 //!
 //! An impairment lasts from the invocation of its step to the completion of the step that heals it,
 //! so it is never shorter than the real one. An unknown fault counts as affecting everything.
+//! Faults of background work impair no store, so every region must serve during them.
 
 use crate::{intervals::Intervals, timing::Check};
 use histories::{
@@ -9,6 +10,7 @@ use histories::{
     cluster_sample::ProcessWord,
     fault::field::{self, Cut, NetworkPlace},
 };
+use nemesis::Pool;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What a fault does.
@@ -41,9 +43,20 @@ pub(crate) struct Impairment {
     is_of_process: bool,
 }
 
+/// The stall of threads that no request waits for, unless they were stopped with a lock.
+#[derive(Debug, Clone)]
+struct BackgroundStall {
+    stores: BTreeSet<u64>,
+    begin_ns: u64,
+    /// `None` if it was never healed.
+    end_ns: Option<u64>,
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Impairments {
     pub(crate) all: Vec<Impairment>,
+    /// By fault.
+    background_stalls: BTreeMap<Option<u64>, BackgroundStall>,
     /// The name of each fault.
     pub(crate) names: BTreeMap<u64, String>,
     /// When churn first began. Its operators and stray replicas outlast it, so it has no end.
@@ -81,6 +94,12 @@ impl Impairments {
             return;
         }
         let stores: BTreeSet<u64> = step.stores().iter().filter_map(|store| store.id).collect();
+        let pool = step.value()["pool"].as_str().and_then(Pool::named);
+        if step.step == FaultStep::StartCpuPressure && pool.is_some_and(Pool::is_background) {
+            let stall = BackgroundStall { stores, begin_ns: at_ns, end_ns: None };
+            self.background_stalls.insert(fault, stall);
+            return;
+        }
         let is_of_process = step.step.kind() == StepKind::Hurts;
         let is_link = step.value()["scope"]["link"].is_array();
         let down = with_members(step).filter(|_| watches_pd && !is_link);
@@ -101,7 +120,7 @@ impl Impairments {
             FaultStep::StartPartition if !is_link => {
                 Vec::from_iter(of_partition(&step.get(field::CUTS).unwrap_or_default()))
             }
-            FaultStep::StartAbandoning => Vec::new(),
+            FaultStep::StartAbandoning | FaultStep::StartBackupFault => Vec::new(),
             _ if step.step.kind() != StepKind::Disturbs => Vec::new(),
             _ if stores.is_empty() || step.get(field::SHARED_DISK) == Some(true) => {
                 vec![Effect::Everything]
@@ -136,6 +155,9 @@ impl Impairments {
         let running: Vec<u64> =
             step.stores().into_iter().filter(runs).filter_map(|it| it.id).collect();
         let fault = step.get(field::FAULT);
+        if let Some(stall) = self.background_stalls.get_mut(&fault) {
+            stall.end_ns = Some(at_ns);
+        }
         self.open.retain(|index| {
             let it = &mut self.all[*index];
             let is_healed = if kind == StepKind::Heals {
@@ -163,6 +185,20 @@ impl Impairments {
     /// Those that are active at some time of a window, which includes its end.
     pub(crate) fn during(&self, window: (u64, u64)) -> impl Iterator<Item = &Impairment> {
         self.index.overlapping(window).map(|at| &self.all[at])
+    }
+
+    /// The longest part of a window for which one stall of background work lasted on a store that
+    /// `matters`. Its threads may have held a lock of the whole store, such as RocksDB's.
+    pub(crate) fn background_stall_ns(
+        &self,
+        (from_ns, to_ns): (u64, u64),
+        matters: impl Fn(&u64) -> bool,
+    ) -> u64 {
+        let stalls = self.background_stalls.values().filter(|it| it.stores.iter().any(&matters));
+        let overlap_ns = |stall: &BackgroundStall| {
+            stall.end_ns.unwrap_or(to_ns).min(to_ns).saturating_sub(stall.begin_ns.max(from_ns))
+        };
+        stalls.map(overlap_ns).max().unwrap_or(0)
     }
 
     /// The first one that begins after a time.

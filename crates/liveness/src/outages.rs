@@ -10,6 +10,7 @@ use crate::{
     impairments::{Effect, Impairment, Impairments},
     observation::{Outage, Setup},
     stretch::{Failover, Stretch},
+    times::NS_PER_MS,
     timing::{Bound, Check},
 };
 use std::collections::BTreeSet;
@@ -45,7 +46,14 @@ pub(crate) fn stretches(outage: &Outage, impairments: &Impairments, setup: &Setu
             () => Setting::Ordinary,
         };
         let obliged = obligation(outage, &active, setting, setup);
-        let Some((check, bound)) = obliged else { continue };
+        let Some((check, mut bound)) = obliged else { continue };
+        let may_be_voter = |store: &u64| is_churned || voters.contains(store);
+        let stall_ms = impairments.background_stall_ns((from, to), may_be_voter) / NS_PER_MS;
+        if stall_ms > 0 && setup.own_failover_bound().as_ref() != Some(&bound) {
+            bound.ms = bound.ms.saturating_add(stall_ms);
+            let stall = text::words::seconds(stall_ms);
+            bound.derivation = format!("{stall} background stall + {}", bound.derivation);
+        }
         let leaders = outage.leaders.iter().chain(&outage.leader_before);
         let hit = active.iter().rfind(|it| leaders.clone().any(|store| it.affects(*store)));
         // The user's bound also limits a handover.

@@ -3,7 +3,7 @@
 //! They are warnings, because a stored plan must open, and its other faults may be all that matters.
 
 use crate::{Plan, options::in_plan_terms};
-use nemesis::{Scheduled, Verb};
+use nemesis::{BackupFault, Scheduled, Verb};
 
 /// Further such faults are only counted.
 const NAMED_MAX: usize = 3;
@@ -109,6 +109,7 @@ fn acts_only_while_active(action: Verb) -> bool {
     matches!(
         action,
         Verb::Pause
+            | Verb::PauseVm
             | Verb::Freeze
             | Verb::Stall(_)
             | Verb::CpuPressure { .. }
@@ -120,6 +121,7 @@ fn acts_only_while_active(action: Verb) -> bool {
             | Verb::SlowDisk { .. }
             | Verb::DiskDelay { .. }
             | Verb::HungDisk
+            | Verb::LogBackup(BackupFault::StorageError | BackupFault::StorageHang)
     )
 }
 

@@ -59,6 +59,7 @@ impl Plan {
         self.check_round()?;
         self.check_change_feed_fits()?;
         self.check_read_paths()?;
+        self.check_backup_faults()?;
         self.check_txn_options()?;
         (self.traits().check)(self).map_err(PlanError::Config)?;
         self.check_aims()?;
@@ -85,6 +86,7 @@ impl Plan {
             || self.names_started_store() && !self.awaits_store_ids()
             || self.branch.is_some()
             || self.is_round()
+            || self.config.nemesis.polls_pd
             || self.differs_from_its_flags()
             || self.scenario().is_none() && is_edited()?
         {

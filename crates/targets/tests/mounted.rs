@@ -25,7 +25,10 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use targets::faults::fuse::{Disk, DiskCondition, DiskOperation, Failing};
+use targets::faults::{
+    backup_storage::BackupStorage,
+    fuse::{Disk, DiskCondition, DiskOperation, Failing},
+};
 
 const O_DIRECT: i32 = rustix::fs::OFlags::DIRECT.bits() as i32;
 const O_DSYNC: i32 = rustix::fs::OFlags::DSYNC.bits() as i32;
@@ -42,6 +45,12 @@ fn main() {
             let error = Command::new(words[0]).args(["inside", directory, check]).exec();
             panic!("cannot become the check: {error}");
         }
+        // What `BackupStorage` expects of the tester's program.
+        ["internal-exec", _, "--disk", directory, ..] => {
+            targets::faults::fuse::enter(Path::new(directory), io::stdin().as_fd())
+                .expect("mounted");
+            io::stdin().read_to_end(&mut Vec::new()).expect("it waits until it is killed");
+        }
         ["inside", directory, check] => inside(Path::new(directory), check),
         _ => outside(),
     }
@@ -56,6 +65,7 @@ fn outside() {
         ("power_failure", power_failure),
         ("a_kill_keeps_what_was_written", kill_keeps),
         ("a_flipped_bit", flipped),
+        ("a_hung_backup_storage", hung_backup_storage),
     ];
     let trials = checks.map(|(name, check)| {
         let trial = Trial::test(name, move || {
@@ -120,6 +130,34 @@ impl Place {
         let status = self.start(check).wait().expect("it ends");
         assert_eq!(std::os::unix::process::ExitStatusExt::signal(&status), Some(9), "{check}");
     }
+}
+
+fn hung_backup_storage(_: &Place) {
+    let storage = BackupStorage::new().expect("a directory");
+    let blocked_upload = |name: &str| {
+        storage.hang().expect("mounted");
+        let mut touch = Command::new("touch").arg(storage.link().join(name)).spawn().expect("runs");
+        let until = Instant::now() + PATIENCE;
+        let waits_in = || fs::read_to_string(format!("/proc/{}/wchan", touch.id())).expect("runs");
+        while !["request_wait_answer", "fuse_"].iter().any(|it| waits_in().contains(it)) {
+            assert!(Instant::now() < until, "it is not blocked");
+            sleep(Duration::from_millis(20));
+        }
+        // The request may not have reached the file system's thread yet.
+        sleep(Duration::from_millis(200));
+        assert!(
+            touch.try_wait().expect("it runs").is_none() && !storage.files().join(name).exists()
+        );
+        touch
+    };
+    for name in ["first", "second"] {
+        let mut touch = blocked_upload(name);
+        assert_eq!(storage.restore().expect("healed").as_deref(), Some("1 operation waited"));
+        assert!(touch.wait().expect("it ends").success() && storage.files().join(name).exists());
+    }
+    let mut touch = blocked_upload("last");
+    drop(storage);
+    touch.wait().expect("dropping the storage ends its hang");
 }
 
 fn posix(place: &Place) {

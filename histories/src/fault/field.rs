@@ -104,6 +104,9 @@ fields! {
     WALL_DRIFT_PPM "wall_drift_ppm" i64 = Json::as_i64;
     /// The offset of a wall clock, milliseconds.
     WALL_OFFSET_MS "wall_offset_ms" i64 = Json::as_i64;
+    /// The milliseconds that a resumed store's clock has missed. A completion has it only if the
+    /// store was seen to read that clock.
+    CLOCK_STOPPED_MS "clock_stopped_ms" u64 = Json::as_u64;
     /// The name of a failpoint.
     FAILPOINT "failpoint" String = text;
     /// The verb of an administrator's operation: `restart`.

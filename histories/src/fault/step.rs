@@ -127,6 +127,10 @@ steps! {
     StartChurn "start-churn" Disturbs,
     /// PD's schedulers and settings are restored.
     StopChurn "stop-churn" Restores,
+    /// A log backup's storage fails or hangs, or its task is paused or removed.
+    StartBackupFault "start-backup-fault" Disturbs,
+    /// The storage works again, and the task runs.
+    StopBackupFault "stop-backup-fault" Restores,
     /// PD is paused.
     PausePd "pause-pd" Disturbs,
     /// PD is resumed.

@@ -27,7 +27,7 @@ fn every_step_and_field_of_a_run_is_typed_and_written_byte_for_byte() {
         DRIFT_PPM WALL_DRIFT_PPM WALL_OFFSET_MS TOUCHED TIMESTAMPS WINDOW_NS MEASURED SERVES_WITHIN_MS
         WHOLE_WITHIN_MS SERVES_AFTER_MS
         WHOLE_AFTER_MS STUCK MISSING PAUSED CLIENTS AFTER_MS OF_MS WHY PROCESS STORE STATUS LOG LOG_TAIL
-        FAILPOINT OPERATION DIAGNOSIS AGO_MS TRIES ALMOST
+        FAILPOINT OPERATION DIAGNOSIS AGO_MS TRIES ALMOST CLOCK_STOPPED_MS
     };
     let mut reader = Reader::new(GOLDEN.as_bytes()).expect("a header");
     let header = reader.header().clone();

@@ -7,7 +7,7 @@ pub(crate) mod down;
 pub(crate) mod partition;
 mod scope;
 
-use crate::{Failpoint, NetworkPlace, Operation, Pool, StoreId, Verb};
+use crate::{BackupFault, Failpoint, NetworkPlace, Operation, Pool, StoreId, Verb};
 use histories::{
     FaultEvent, FaultStep,
     fault::field::{self, Cut},
@@ -145,7 +145,7 @@ pub enum Disturbance {
         store: StoreId,
         /// The pool; `None` = the stores have none that can be stopped.
         pool: Option<Pool>,
-        /// The seed for choosing among its threads.
+        /// The seed for choosing among its threads, and the moment at which they stop.
         seed: u64,
     },
     /// A store gets no more memory.
@@ -175,6 +175,8 @@ pub enum Disturbance {
         /// The store; `None` = one that does not exist yet.
         store: Option<StoreId>,
     },
+    /// The storage or the task of a log backup does not work.
+    LogBackup(BackupFault),
 }
 
 impl Disturbance {
@@ -217,6 +219,7 @@ impl Disturbance {
                 Self::Failpoint { store: store?, point, delay_ms }
             }
             Verb::Operate(operation) => Self::Operation { operation, store },
+            Verb::LogBackup(fault) => Self::LogBackup(fault),
             _ => return None,
         })
     }
@@ -271,6 +274,7 @@ impl Disturbance {
             Self::AbandonTransactions => (FaultStep::StartAbandoning, FaultStep::StopAbandoning),
             Self::Failpoint { .. } => (FaultStep::StartFailpoint, FaultStep::StopFailpoint),
             Self::Operation { .. } => (FaultStep::StartOperation, FaultStep::StopOperation),
+            Self::LogBackup(_) => (FaultStep::StartBackupFault, FaultStep::StopBackupFault),
         }
     }
 

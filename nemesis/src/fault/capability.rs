@@ -49,6 +49,9 @@ pub enum Capability {
     SecondBinary,
     /// Stopping single threads of a store.
     Threads,
+    /// A mount of the tester's file system that holds no server's data. This depends only on the
+    /// machine, and is checked there.
+    Mount,
 }
 
 /// A set of [`Capability`]s.
@@ -135,8 +138,8 @@ impl Capability {
             Self::Binaries => "inject a fault that needs real TiKV: use --target binaries",
             Self::Failpoints => "set failpoints: its TiKV was built without them",
             Self::SecondBinary => "upgrade without --upgrade-to PATH",
-            // The clients are the tester's own.
-            Self::ClientProxy | Self::DirectTransactions => return None,
+            // These do not depend on the cluster.
+            Self::ClientProxy | Self::DirectTransactions | Self::Mount => return None,
         })
     }
 }

@@ -3,7 +3,7 @@
 //! In: names, and the target's capabilities. Out: [`Deck`], or an error that explains the refusal
 //! in one sentence. Pure.
 
-use crate::{Capability, FaultSpec, Possible, Topology, Verb};
+use crate::{Capability, Family, FaultSpec, Possible, Topology, Verb};
 use thiserror::Error;
 
 /// The faults that a run draws from.
@@ -108,13 +108,8 @@ impl Deck {
                 None => return Err(FaultsError::Unknown((*name).to_owned())),
             }
         }
-        // Not every machine allows stalls, and overlapping faults can keep a region from serving.
         let is_kept = |it: &FaultSpec| {
-            overlap
-                && !it.fault.is_stall()
-                && !it.fault.awaits_service()
-                && !it.fault.is_background()
-                && !names.contains(&&*Self::exclusion(it.name))
+            overlap && it.fault.is_mixed() && !names.contains(&&*Self::exclusion(it.name))
         };
         // Who leaves out `kill-one` does not want `kill-host` either.
         let has_basis = |it: &FaultSpec| {
@@ -223,6 +218,9 @@ impl FaultSpec {
         if self.requires.contains(&Capability::DirectTransactions) {
             return Some("transactions and --client direct".into());
         }
+        if self.family == Family::LogBackup {
+            return Some("--read-paths log-backup".into());
+        }
         match self.topology {
             Topology { spare_stores: 1, .. } => Some("1 more store than replicas".into()),
             Topology { spare_stores: spare @ 2.., .. } => {
@@ -239,7 +237,7 @@ impl FaultSpec {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Capabilities, Capability, Family};
+    use crate::Capabilities;
 
     /// Six stores on which every fault is possible.
     fn six() -> Possible {
@@ -289,6 +287,16 @@ mod tests {
         let mix = Deck::parse(&["mix"]).expect("known");
         assert_eq!(names(&mix), names_where(|_| true));
         assert!(mix.overlap && mix.raised_first().is_none());
+    }
+
+    #[test]
+    fn a_mix_pauses_a_vm_or_disturbs_a_log_backup_only_if_that_is_named() {
+        for name in ["pause-vm", "backup-storage-error", "restart-log-backup"] {
+            let has = |names: &[&str]| {
+                Deck::parse(names).expect("known").specs.iter().any(|spec| spec.name == name)
+            };
+            assert!(has(&["mix", name]) && !has(&["mix"]), "{name}");
+        }
     }
 
     #[test]

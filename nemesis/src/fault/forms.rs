@@ -1,4 +1,4 @@
-//! The forms of partitions and of disk errors.
+//! The forms of partitions, of disk errors and of the faults of a log backup.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -28,6 +28,19 @@ pub enum Shape {
     Client,
     /// The leader of several PDs, and the others and all stores.
     PdLeader,
+}
+
+/// What happens to a log backup.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BackupFault {
+    /// Every write to its storage fails.
+    StorageError,
+    /// Its storage does not respond.
+    StorageHang,
+    /// Its task is paused, and then resumed.
+    Pause,
+    /// Its task is stopped, and then started again.
+    Restart,
 }
 
 /// The operations of a disk that end with an error.

@@ -185,6 +185,17 @@ impl Fault {
         self.action == Verb::Churn
     }
 
+    /// Returns true if `mix` has it without its name being given.
+    pub(crate) fn is_mixed(&self) -> bool {
+        match self.action {
+            // Not every machine allows stalls, few runs have a log backup, and no lease is safe
+            // against the pause of a virtual machine.
+            Verb::Stall(_) | Verb::LogBackup(_) | Verb::PauseVm => false,
+            // Overlapping faults can keep a region from serving.
+            _ => !self.awaits_service() && !self.is_background(),
+        }
+    }
+
     /// Returns true if it changes or follows particular regions, so that churn must rest.
     pub(crate) fn needs_steady_regions(&self) -> bool {
         match self.action {

@@ -20,11 +20,34 @@ pub enum Pool {
     /// Serves connections, each on one thread. Only some of these stop, because stopping all would
     /// look like a pause from outside.
     Grpc,
+    /// Deletes old versions.
+    Gc,
+    /// Collects and uploads the writes of a log backup.
+    LogBackup,
+    /// Sends the change feed.
+    ChangeFeed,
+    /// Advances the timestamp up to which replicas serve stale reads.
+    ResolvedTs,
 }
 
 impl Pool {
     /// In the order of `NAMES`.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 12] = [
+        Self::Apply,
+        Self::Raftstore,
+        Self::StoreWriter,
+        Self::Scheduler,
+        Self::Read,
+        Self::Snapshot,
+        Self::PdWorker,
+        Self::Grpc,
+        Self::Gc,
+        Self::LogBackup,
+        Self::ChangeFeed,
+        Self::ResolvedTs,
+    ];
+    /// Those from which a stall without a pool draws. Their order is part of what a seed means.
+    pub const FOREGROUND: [Self; 8] = [
         Self::Apply,
         Self::Raftstore,
         Self::StoreWriter,
@@ -35,7 +58,7 @@ impl Pool {
         Self::Grpc,
     ];
     /// The names that users write.
-    pub(crate) const NAMES: [&str; 8] = [
+    pub(crate) const NAMES: [&str; 12] = [
         "apply",
         "raftstore",
         "store-writer",
@@ -44,6 +67,10 @@ impl Pool {
         "snapshot",
         "pd-worker",
         "grpc",
+        "gc",
+        "log-backup",
+        "change-feed",
+        "resolved-ts",
     ];
 
     /// Returns the name that users write.
@@ -54,6 +81,11 @@ impl Pool {
     /// Returns the pool of this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.name() == name)
+    }
+
+    /// Returns true if no request waits for its work. Its threads sleep for most of the time.
+    pub fn is_background(self) -> bool {
+        !Self::FOREGROUND.contains(&self)
     }
 
     /// The one of a store's pools that does its work. Without writers, Raft's threads write the log.
@@ -91,6 +123,15 @@ impl Pool {
             Self::Snapshot => &["region-worker", "snap-generator"],
             Self::PdWorker => &["pd-worker"],
             Self::Grpc => &["grpc-server"],
+            Self::Gc => &["gc-worker"],
+            Self::LogBackup => &["backup-stream", "log-backup-scan"],
+            // `tso` advances the feed's resolved timestamp, but `tso-worker` serves the whole store.
+            Self::ChangeFeed if name == "tso" => return true,
+            Self::ChangeFeed => &["cdc"],
+            // Up to 8.5 `advance-ts` and `inc-scan`, later `advanced-ts` and `rts-scan`.
+            Self::ResolvedTs => {
+                &["resolved-ts", "advance-ts", "inc-scan", "advanced-ts", "rts-scan"]
+            }
         };
         prefixes.iter().any(|it| name.starts_with(it))
     }

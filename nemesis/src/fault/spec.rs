@@ -34,7 +34,7 @@ pub struct FaultSpec {
 }
 
 impl FaultSpec {
-    /// The named faults that searches choose from. The others need hosts, zones or pods.
+    /// The named faults that searches choose from. The others run only where they are asked for.
     pub fn searchable() -> impl Iterator<Item = &'static Self> + Clone {
         Self::all().iter().filter(|it| it.search.weight > 0)
     }
@@ -56,7 +56,7 @@ impl FaultSpec {
     pub fn of(action: Verb, victim: Who) -> Option<&'static Self> {
         let kind = std::mem::discriminant::<Verb>;
         let is_alike = |own: Verb| match own {
-            Verb::PauseInChange(_) => own == action,
+            Verb::PauseInChange(_) | Verb::LogBackup(_) => own == action,
             _ => kind(&own) == kind(&action),
         };
         Self::all().iter().find(|it| is_alike(it.fault.action) && it.fault.victim == victim)

@@ -4,7 +4,7 @@
 //! `size`. The order is part of what a seed means, so a new row goes at the end.
 
 use crate::{
-    ChangeState, DiskErrors, FaultSpec,
+    BackupFault, ChangeState, DiskErrors, FaultSpec,
     Layer::{Ambient, Change, Outage},
     Operation, Shape, Topology, Verb, Victim,
     Who::{All, AnyMember, Cluster, Host, Leader, One, Pd, PdLeader, Two, TwoFollowers, Zone},
@@ -240,6 +240,18 @@ static TABLE: LazyLock<Vec<FaultSpec>> = LazyLock::new(|| {
             .about("Has PD move leaders and replicas and merge regions at random, while regions \
                     keep splitting. It overlaps the other faults, and is not part of mix.")
             .on(Topology { spare_stores: 1, ..Topology::replicas(2) }),
+        row("pause-vm", PauseVm, Leader)
+            .about("Pauses the store that leads a region, and stops its monotonic clock, as the \
+                    pause of a virtual machine does. It is not part of mix.")
+            .on(Topology::replicas(3)),
+        row("backup-storage-error", LogBackup(BackupFault::StorageError), Cluster)
+            .about("Fails every write to the storage of a log backup."),
+        row("hung-backup-storage", LogBackup(BackupFault::StorageHang), Cluster)
+            .about("Blocks all I/O to the storage of a log backup."),
+        row("pause-log-backup", LogBackup(BackupFault::Pause), Cluster)
+            .about("Pauses the task of a log backup, and resumes it."),
+        row("restart-log-backup", LogBackup(BackupFault::Restart), Cluster)
+            .about("Stops the task of a log backup, and starts it again."),
     ]
 });
 

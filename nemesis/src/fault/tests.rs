@@ -175,3 +175,21 @@ fn the_scheduler_is_found_under_its_names_in_every_version() {
         assert_eq!(pools, [Pool::Scheduler], "{name}");
     }
 }
+
+#[test]
+fn a_background_pool_has_only_its_own_threads() {
+    use crate::Pool::{self, ChangeFeed, Gc, LogBackup, ResolvedTs};
+    for (names, expected) in [
+        ("gc-worker-0", Some(Gc)),
+        ("backup-stream backup-stream-0 log-backup-scan", Some(LogBackup)),
+        ("cdc-0 cdcwkr tso", Some(ChangeFeed)),
+        ("resolved-ts-0 advance-ts advanced-ts inc-scan rts-scan", Some(ResolvedTs)),
+        ("tso-worker backup-worker background-0", None),
+    ] {
+        for name in names.split(' ') {
+            let pools: Vec<_> = Pool::ALL.into_iter().filter(|it| it.has_thread(name)).collect();
+            assert_eq!(pools, Vec::from_iter(expected), "{name}");
+            assert!(pools.iter().all(|it| it.is_background()), "{name}");
+        }
+    }
+}

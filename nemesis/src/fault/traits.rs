@@ -29,6 +29,8 @@ pub enum Family {
     Client,
     /// The operations of an administrator.
     Operation,
+    /// The task and the storage of a log backup.
+    LogBackup,
 }
 
 impl Family {
@@ -43,6 +45,7 @@ impl Family {
             Self::Pd => "PD",
             Self::Client => "Client",
             Self::Operation => "Maintenance",
+            Self::LogBackup => "Log backup",
         }
     }
 }

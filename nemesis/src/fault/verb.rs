@@ -2,8 +2,8 @@
 
 use super::{Pool, traits::Traits};
 use crate::{
-    Capability, ChangeState, Confirmation, DiskErrors, Failpoint, Family, Operation, Shape,
-    VotersLost,
+    BackupFault, Capability, ChangeState, Confirmation, DiskErrors, Failpoint, Family, Operation,
+    Shape, VotersLost,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 pub enum Verb {
     Pause,
     PauseUntilFailover,
+    /// A pause that the store's monotonic clock does not notice.
+    PauseVm,
     #[serde(skip)]
     PauseInChange(ChangeState),
     Kill,
@@ -129,6 +131,8 @@ pub enum Verb {
         alone_ms: u64,
     },
     Churn,
+    #[serde(skip)]
+    LogBackup(BackupFault),
 }
 
 impl Verb {
@@ -165,7 +169,7 @@ impl Verb {
     #[must_use]
     pub fn general_form(self) -> Self {
         match self {
-            Self::PauseUntilFailover | Self::PauseInChange(_) => Self::Pause,
+            Self::PauseUntilFailover | Self::PauseVm | Self::PauseInChange(_) => Self::Pause,
             Self::DeletePod => Self::Kill,
             Self::Stall(_) => Self::CpuPressure { percent: 1 },
             Self::Isolate => Self::Partition(None),
@@ -216,6 +220,12 @@ impl Verb {
                 (Pd, &[C::PdProcess], Zero, ProcessState)
             }
             Self::Pause | Self::PauseUntilFailover => (Process, &[C::Pause], One, ProcessState),
+            Self::PauseVm => (
+                Process,
+                &[C::Binaries, C::Pause, C::Clocks],
+                One,
+                Measured("the process's state and clock reading"),
+            ),
             Self::PauseInChange(_) => (Region, &[C::Operators, C::Pause], All, ProcessState),
             Self::Kill | Self::DeletePod => (Process, &[C::Kill], One, ProcessState),
             Self::Freeze => (Process, &[C::Freezer], One, Measured("the cgroup's state")),
@@ -284,6 +294,18 @@ impl Verb {
             Self::PauseOverlap { .. } => (Process, &[C::Pause], AllButOne, ProcessState),
             Self::KillFollowers { .. } => (Process, &[C::Pause, C::Kill], All, ProcessState),
             Self::KillLeaderLast { .. } => (Process, &[C::Kill], All, ProcessState),
+            Self::LogBackup(fault) => {
+                let (requires, effect): (&'static [C], _) = match fault {
+                    BackupFault::StorageError => {
+                        (&[C::Binaries], "a flush that moved no checkpoint")
+                    }
+                    BackupFault::StorageHang => (&[C::Binaries, C::Mount], "I/O blocked"),
+                    BackupFault::Pause | BackupFault::Restart => {
+                        (&[C::Binaries], "a flush that found no task")
+                    }
+                };
+                (Family::LogBackup, requires, Zero, Measured(effect))
+            }
         };
         Traits { family, requires, voters_lost, confirmed_by }
     }

@@ -37,7 +37,8 @@ impl Injection {
         let mut seed = 0;
         if let Verb::Stall(pool) = self.fault.action {
             let all = self.shared.target.pools();
-            let drawn = all.choose(&mut self.random).copied();
+            let foreground: Vec<_> = all.iter().copied().filter(|it| !it.is_background()).collect();
+            let drawn = foreground.choose(&mut self.random).copied();
             // The embedded store's only pool stands for all. Elsewhere, a missing pool is an error.
             let named = pool.filter(|_| all.len() > 1);
             let pool = named.map(|it| it.among(&all).unwrap_or(it)).or(drawn);

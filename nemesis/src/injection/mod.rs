@@ -57,6 +57,7 @@ pub(crate) async fn inject(
         disturbance: None,
         domain: None,
         pause_fields: serde_json::Map::new(),
+        clocks_stopped_at: None,
         before: Vec::new(),
         shared,
     };
@@ -77,6 +78,8 @@ pub(crate) struct Injection {
     pub(crate) domain: Option<String>,
     /// Further fields for the event of its next pause.
     pub(crate) pause_fields: serde_json::Map<String, serde_json::Value>,
+    /// When its stores were seen to be paused, if their clocks are to miss that pause.
+    clocks_stopped_at: Option<Instant>,
     /// The workload's regions when the fault began.
     pub(crate) before: Vec<Region>,
 }
@@ -221,7 +224,10 @@ impl Injection {
         self.complete(ended);
         let wanted = how.state();
         match done?.into_iter().find(|seen| seen.state != wanted) {
-            None => Ok(()),
+            None => {
+                self.clocks_stopped_at = (self.fault.action == Verb::PauseVm).then(Instant::now);
+                Ok(())
+            }
             Some(SeenProcess { store, state, .. }) => {
                 let (state, wanted) = (state.name(), wanted.name());
                 Err(Ended::Error(format!(
@@ -263,15 +269,29 @@ impl Injection {
             hooks.before_resume(self.record.fault, self.led_at_first(stores)).await;
         }
         let (_, step) = how.steps();
-        let begun = FaultEvent::new(step.clone())
+        let mut begun = FaultEvent::new(step.clone())
             .with(field::FAULT, self.record.fault as u64)
             .with(field::STORES, stores.iter().copied().map(StoreSaid::id).collect::<Vec<_>>());
+        let missed = self.clocks_stopped_at.take().map(|at| at.elapsed());
+        if let Some(missed) = missed {
+            begun.set(field::CLOCK_STOPPED_MS, missed.as_millis() as u64);
+        }
         let at_ns = self.shared.observer.record(What::FaultInvoke(begun));
         let request = StepRequest { at_ns, at: Instant::now() };
         let victims: Vec<_> = stores.iter().copied().map(NetworkPlace::Store).collect();
-        let healing = self.shared.bring_back(how, stores.to_vec());
+        let healing = async {
+            match missed {
+                Some(missed) => self.shared.target.resume_vms(stores.to_vec(), missed).await,
+                None => Ok((self.shared.bring_back(how, stores.to_vec()).await?, false)),
+            }
+        };
         let done = Gate::of(&*self.shared.target).heal(self.record.fault, &victims, healing).await;
+        let has_stood_still = matches!(done, Ok((_, true)));
+        let done = done.map(|(seen, _)| seen);
         let mut ended = request.seen(step, &done);
+        if let Some(missed) = missed.filter(|_| has_stood_still) {
+            ended.set(field::CLOCK_STOPPED_MS, missed.as_millis() as u64);
+        }
         if !self.record.regions.is_empty() {
             ended.set(field::REGIONS, self.record.regions.clone());
         }

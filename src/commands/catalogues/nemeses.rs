@@ -116,7 +116,7 @@ fn rights(kind: &FaultSpec, target: &TargetConfig, user: User) -> &'static str {
             // Without FUSE root still has one of these.
             _ if needs(Capability::SlowDisks) => "FUSE/cgroup",
             _ if needs(Capability::FullDisks) => "FUSE/tmpfs",
-            _ if kind.family == Family::Disk => "FUSE",
+            _ if kind.family == Family::Disk || needs(Capability::Mount) => "FUSE",
             _ if needs_groups => "cgroup",
             _ => "yes",
         },

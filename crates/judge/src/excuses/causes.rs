@@ -9,7 +9,7 @@ use crate::{
     checks::guarantees::client_calls,
     excuses::known::{
         circumstances, destroyed_peer, lagging_leader, may_merge_gets, merged_gets, restores,
-        stock_scans,
+        stock_scans, vm_pause,
     },
 };
 use checker::{AnomalyKind, Options, Validity};
@@ -68,6 +68,7 @@ pub(super) fn mark(stage: &Stage<'_>, operations: &Operations<'_>, verdict: &mut
     if stage.header.promises(ReadPathsReport::PROMISE) {
         operations.trace_restores(stage.header, &mut verdict.findings);
     }
+    operations.trace_vm_pauses(verdict);
     known::mark(&mut verdict.findings, REGISTRY, &run);
     update_episodes(verdict);
 }
@@ -97,6 +98,20 @@ impl Operations<'_> {
         for finding in findings.iter_mut().filter(|it| it.check == OPERATIONS) {
             if lagging_leader::EFFECTS.contains(&finding.kind) && self.is_cause(*rest) {
                 finding.cause = Some("leader-read-behind-follower".into());
+            }
+        }
+    }
+
+    fn trace_vm_pauses(&self, Verdict { findings, nemesis, .. }: &mut Verdict) {
+        let faults = nemesis.faults.iter().map(|fault| &fault.seen);
+        let pauses: Vec<_> = faults.filter(|fault| vm_pause::is_vm_pause(fault)).collect();
+        if pauses.is_empty() {
+            return;
+        }
+        let rest = LazyCell::new(|| vm_pause::check_rest((self.events)()?, &pauses, self.options));
+        for finding in findings.iter_mut().filter(|it| vm_pause::is_candidate(it)) {
+            if self.is_cause(*rest) {
+                finding.cause = Some(vm_pause::BUG.into());
             }
         }
     }

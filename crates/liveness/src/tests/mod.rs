@@ -1,4 +1,5 @@
 mod absences;
+mod background;
 mod bounds;
 mod churn;
 mod clients;

@@ -4,6 +4,7 @@ mod aims;
 pub(crate) mod clock_drift;
 mod experiment;
 mod listed;
+mod log_backup;
 mod store_ids;
 
 use crate::{
@@ -287,9 +288,10 @@ pub fn fits_clients(fault: &str, workload: &WorkloadConfig, target: &TargetConfi
     let is_transactional = workload.name.is_transactional();
     let is_direct = workload.client == ClientName::Direct || target.capabilities().virtual_time;
     let requires = |capability| names_fault_requiring(&[fault], capability);
+    let skews_clock = Fault::named(fault).is_some_and(|it| it.family() == Family::Clock);
     !(requires(Capability::ClientProxy) && is_transactional
         || requires(Capability::DirectTransactions) && !(is_transactional && is_direct)
-        || requires(Capability::Clocks) && workload.has_ttl())
+        || skews_clock && workload.has_ttl())
 }
 
 /// Checks that a large enough cluster of this kind supports a fault.

@@ -120,9 +120,14 @@ impl Plan {
     pub fn may_stall(&self, pool: crate::Pool) -> bool {
         let names_it =
             |it: &RaftStep| matches!(it, RaftStep::Stall(name, ..) if name == pool.name());
+        let is_drawn = !pool.is_background();
         self.raft_faults().is_some_and(|it| {
-            it.stalls && it.episodes.is_empty() || it.episodes.iter().flatten().any(names_it)
-        }) || self.has_fault(|it| [None, Some(pool)].map(crate::Verb::Stall).contains(&it.action))
+            is_drawn && it.stalls && it.episodes.is_empty()
+                || it.episodes.iter().flatten().any(names_it)
+        }) || self.has_fault(|it| match it.action {
+            crate::Verb::Stall(named) => named.map_or(is_drawn, |named| named == pool),
+            _ => false,
+        })
     }
 
     /// Returns true for a Raft search without stalls, which no flags give.

@@ -8,9 +8,10 @@ use histories::{
     cluster_sample::ProcessWord,
     fault::field::{self, Cut, NetworkPlace, StoreRole, StoreSaid},
 };
-use nemesis::{clock_off, clock_pace};
+use nemesis::{BackupFault, clock_off, clock_pace};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::seconds;
 
 /// Formats the lines.
 #[derive(Debug, Default)]
@@ -81,6 +82,17 @@ fn operation(invoked: &FaultEvent) -> Option<String> {
     Some(format!("began to {} {store}", invoked.get(field::OPERATION)?))
 }
 
+/// Returns the line for a fault of the log backup that begins.
+fn backup_fault(action: nemesis::Verb) -> Option<&'static str> {
+    let nemesis::Verb::LogBackup(fault) = action else { return None };
+    Some(match fault {
+        BackupFault::StorageError => "the storage of the log backup fails",
+        BackupFault::StorageHang => "the storage of the log backup hangs",
+        BackupFault::Pause => "paused the log backup",
+        BackupFault::Restart => "stopped the log backup",
+    })
+}
+
 /// Returns the line for a restart. The lack of an error does not show that a store runs: the final
 /// healing has none for a store that has already failed to start.
 fn restart(servers: &str, seen: &FaultEvent) -> String {
@@ -115,6 +127,9 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
             let lost = seen.get(field::CHANGED);
             let lost = lost.unwrap_or_else(|| "everything was synced".to_owned());
             format!("cut the power of {}: {lost}", hurt(invoked))
+        }
+        FaultStep::Resume if let Some(ms) = seen.get(field::CLOCK_STOPPED_MS) => {
+            format!("resumed {}, whose clock stood still for {}", names(invoked), seconds(ms))
         }
         FaultStep::Resume => format!("resumed {}", names(invoked)),
         FaultStep::Start => return Some(restart(&names(invoked), seen)),
@@ -175,6 +190,8 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
         FaultStep::StopOperation => {
             seen.get(field::TOUCHED).unwrap_or_else(|| "the operation had no effect".to_owned())
         }
+        FaultStep::StartBackupFault => backup_fault(fault?.action)?.to_owned(),
+        FaultStep::StopBackupFault => ended("the log backup can continue", seen),
         FaultStep::StartAbandoning => "clients stop between the phases of a commit".to_owned(),
         FaultStep::StopAbandoning => ended("clients finish their commits again", seen),
         FaultStep::StopMemoryPressure => ended("removed the memory limit", seen),
@@ -433,6 +450,18 @@ mod tests {
                 &two,
                 &json!({ "fault": 0 }),
                 "16.1 s  killed store-1 and store-2 (followers of region 13)",
+            ),
+            (
+                "resume",
+                &leader,
+                &json!({ "fault": 0, "clock_stopped_ms": 3_200 }),
+                "16.1 s  resumed store-4, whose clock stood still for 3.2 s",
+            ),
+            (
+                "start-backup-fault",
+                &json!({ "name": "hung-backup-storage" }),
+                &json!({}),
+                "16.1 s  the storage of the log backup hangs",
             ),
             ("pause-pd", &json!({}), &json!({}), "16.1 s  paused PD"),
             (

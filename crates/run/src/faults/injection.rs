@@ -11,7 +11,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, OptionFuture},
 };
-use nemesis::{Cluster, Limits, NemesisReport, Observer, PauseHooks, Region, StoreId};
+use nemesis::{Cluster, Limits, NemesisReport, Observer, PauseHooks, Region, StoreId, Verb};
 use plan::{config::ClientName, workload::key_range::CountedRange};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::watch;
@@ -33,7 +33,9 @@ impl<C: ClusterUnderTest + Cluster + 'static> Stage<'_, C> {
         let plan = self.plan;
         // A client program needs a process for each concurrent request.
         let is_program = plan.config.workload.client == ClientName::Command;
-        let clients = plan.is_standard_test().then(|| {
+        // A resumed virtual machine serves wrong reads only until it has read its sockets.
+        let pauses_vms = plan.has_fault(|fault| fault.action == Verb::PauseVm);
+        let clients = (plan.is_standard_test() || pauses_vms).then(|| {
             let (cluster, config) = (Arc::clone(&self.cluster), plan.config.clone());
             let atomic = Workload::contended(&config);
             let connect =
@@ -121,3 +123,6 @@ impl PauseHooks for PauseClients {
         .boxed()
     }
 }
+
+#[cfg(test)]
+mod tests;

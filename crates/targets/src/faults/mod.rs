@@ -3,6 +3,7 @@
 //! A mechanism injects a disturbance, heals it, and reports the effect that it observed. It does not
 //! know when or on which kind of target that happens; `under_test::faults` decides that.
 
+pub mod backup_storage;
 pub(crate) mod cgroups;
 pub(crate) mod churn;
 pub mod clocks;

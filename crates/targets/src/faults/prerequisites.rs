@@ -42,7 +42,7 @@ pub fn all() -> Vec<Prerequisite> {
     vec![
         Prerequisite {
             name: "FUSE",
-            needed_by: names(|it| it.family() == Family::Disk),
+            needed_by: names(|it| it.family() == Family::Disk || it.requires(Capability::Mount)),
             missing: fuse.map(|why| format!("{why}; {FUSE_ADVICE}")),
         },
         Prerequisite {
@@ -78,6 +78,15 @@ fn try_ptrace() -> Result<(), String> {
 
 /// Refuses faults of disks that this machine cannot have.
 pub(crate) fn refuse_without_disks(config: &Config) -> Result<(), UnderTestError> {
+    let mut named = config.nemesis.faults.iter().filter_map(|it| Fault::named(it));
+    if let Some(fault) = named.find(|it| it.requires(Capability::Mount))
+        && let Some(reason) = why_no_fuse()?
+    {
+        return Err(UnderTestError::MissingPrerequisite(format!(
+            "{} cannot be used here, since it needs FUSE: {reason}; use another --nemesis",
+            fault.name
+        )));
+    }
     mode_here(config).map(drop)
 }
 

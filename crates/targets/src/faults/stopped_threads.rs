@@ -5,19 +5,21 @@
 //! - The main thread is never traced, so a wait for the process takes none of the tracer's events.
 //! - A pause of the whole process is independent: a released thread rejoins it, and SIGCONT releases
 //!   no thread.
+//! - A stop can be put off until a system call. The threads then run from call to call.
 
 use crate::process::ProcessIdentity;
 use nix::{
     errno::Errno,
     sys::{
-        ptrace,
+        ptrace::{self, Options},
+        signal::Signal,
         wait::{WaitPidFlag, WaitStatus, waitpid},
     },
     unistd::Pid,
 };
 use procfs::process::{Process, Task};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fs, io,
     sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel},
     thread::{self, JoinHandle},
@@ -28,6 +30,8 @@ use std::{
 /// cannot be reaped before its tracer has seen the threads exit.
 const STOPPING_POLL: Duration = Duration::from_millis(1);
 const STOPPED_POLL: Duration = Duration::from_millis(50);
+/// The time between two looks at threads that may sleep for seconds before their next system call.
+const SLEEPING_POLL: Duration = Duration::from_millis(4);
 
 /// Threads that are stopped until this is released or dropped.
 #[derive(Debug)]
@@ -53,16 +57,22 @@ pub(crate) fn threads_of(process: &ProcessIdentity) -> Vec<(String, Pid)> {
 impl StoppedThreads {
     /// Interrupts the threads. One that is waiting for the disk stops when that is done.
     pub fn stop(threads: Vec<Pid>) -> io::Result<Self> {
+        Self::stop_after(threads, 0)
+    }
+
+    /// Stops the threads once they have taken this many steps between them. A step is the entry
+    /// into a system call, or the return from one.
+    pub fn stop_after(mut threads: Vec<Pid>, steps: u32) -> io::Result<Self> {
         let ((end, ended), (report, reported)) = (channel(), channel());
         let tracer = thread::Builder::new().name("tracer".into()).spawn(move || {
-            let mut awake = Vec::new();
-            let seized = threads.iter().try_for_each(|it| {
-                ptrace::seize(*it, ptrace::Options::empty())?;
-                awake.extend(is_awake(*it).then_some(*it));
-                ptrace::interrupt(*it)
-            });
-            let _ = report.send(seized.map(|()| awake));
-            seized.ok().and_then(|()| hold(&threads, &ended))
+            let seized = seize(&mut threads);
+            let has_failed = seized.is_err();
+            let _ = report.send(seized);
+            if has_failed {
+                return None;
+            }
+            let first = if steps > 0 { Some(await_step(&threads, steps, &ended)?) } else { None };
+            hold(&threads, first, &ended)
         })?;
         let awake = reported.recv().unwrap_or(Err(Errno::ESRCH))?;
         Ok(Self { awake, end, tracer })
@@ -105,14 +115,75 @@ fn is_awake(thread: Pid) -> bool {
     task.and_then(|task| task.stat()).is_ok_and(|stat| stat.state == 'R')
 }
 
-fn hold(threads: &[Pid], ended: &Receiver<()>) -> Option<Duration> {
-    let mut stopped: BTreeMap<Pid, bool> = threads.iter().map(|it| (*it, false)).collect();
+/// Interrupts the threads, and returns those that were awake. Forgets those that have exited, as the
+/// idle threads of some pools do.
+fn seize(threads: &mut Vec<Pid>) -> nix::Result<Vec<Pid>> {
+    let mut awake = Vec::new();
+    for thread in std::mem::take(threads) {
+        // Without this option, a tracer's exit could leave a thread with a fatal SIGTRAP.
+        let interrupted = ptrace::seize(thread, Options::PTRACE_O_TRACESYSGOOD).and_then(|()| {
+            awake.extend(is_awake(thread).then_some(thread));
+            ptrace::interrupt(thread)
+        });
+        match interrupted {
+            Ok(()) => threads.push(thread),
+            Err(Errno::ESRCH) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    if threads.is_empty() { Err(Errno::ESRCH) } else { Ok(awake) }
+}
+
+fn next_event(thread: Pid) -> nix::Result<WaitStatus> {
+    waitpid(thread, Some(WaitPidFlag::__WALL | WaitPidFlag::WNOHANG))
+}
+
+/// Lets interrupted threads run until one takes the last step, and interrupts the others again.
+/// Returns that thread, which is stopped, or `None` if the stop has ended before.
+fn await_step(threads: &[Pid], mut steps: u32, ended: &Receiver<()>) -> Option<Pid> {
+    // The first entry of each only repeats the call that the interruption has broken off.
+    let mut interrupted = BTreeSet::from_iter(threads.iter().copied());
+    loop {
+        let mut poll = SLEEPING_POLL;
+        for &thread in threads {
+            let mut signal = None;
+            match next_event(thread) {
+                Ok(WaitStatus::PtraceSyscall(_)) if interrupted.remove(&thread) => {}
+                Ok(WaitStatus::PtraceSyscall(_)) => steps -= 1,
+                Ok(WaitStatus::PtraceEvent(_, Signal::SIGTRAP, _)) => {}
+                // The whole process is being paused, and this thread must not run on alone.
+                Ok(WaitStatus::PtraceEvent(..)) => steps = 0,
+                Ok(WaitStatus::Stopped(_, pending)) => signal = Some(pending),
+                _ => continue,
+            }
+            if steps == 0 {
+                for other in threads.iter().filter(|other| **other != thread) {
+                    let _ = ptrace::interrupt(*other);
+                }
+                return Some(thread);
+            }
+            let _ = ptrace::syscall(thread, signal);
+            poll = STOPPING_POLL;
+        }
+        if ended.recv_timeout(poll) != Err(RecvTimeoutError::Timeout) {
+            // The tracer's exit releases them.
+            return None;
+        }
+    }
+}
+
+/// Keeps interrupted threads stopped. The `first` has stopped already.
+fn hold(threads: &[Pid], first: Option<Pid>, ended: &Receiver<()>) -> Option<Duration> {
+    let mut stopped: BTreeMap<Pid, bool> =
+        threads.iter().map(|it| (*it, first == Some(*it))).collect();
     let (mut since, mut is_over) = (None, false);
     loop {
         stopped.retain(|thread, is_stopped| {
-            match waitpid(*thread, Some(WaitPidFlag::__WALL | WaitPidFlag::WNOHANG)) {
+            match next_event(*thread) {
                 Ok(WaitStatus::StillAlive) => {}
-                Ok(WaitStatus::PtraceEvent(..)) => *is_stopped = true,
+                Ok(WaitStatus::PtraceEvent(..) | WaitStatus::PtraceSyscall(_)) => {
+                    *is_stopped = true;
+                }
                 // It was about to take a signal, which must not be lost or delayed.
                 Ok(WaitStatus::Stopped(_, signal)) => {
                     let _ = (ptrace::cont(*thread, signal), ptrace::interrupt(*thread));
@@ -236,6 +307,45 @@ mod tests {
             busy.await_states("t");
             (stopped.interrupts_work(), stopped.release()).0
         }));
+    }
+
+    #[test]
+    #[ignore = "needs Python and ptrace"]
+    fn a_stop_at_a_system_call_begins_only_when_a_thread_wakes_up() {
+        let victim = Victim::start();
+        let both = || threads_of(&victim.1).into_iter().map(|(_, id)| id).collect();
+        let stopped = StoppedThreads::stop_after(both(), 1).expect("ptrace is allowed");
+        thread::sleep(STOPPED_POLL);
+        victim.await_states("SS");
+        assert_eq!(stopped.release(), None);
+
+        // A pause must not leave the traced threads running.
+        let stopped = StoppedThreads::stop_after(both(), 100).expect("ptrace is allowed");
+        victim.1.signal(SIGSTOP).expect("sent");
+        victim.1.await_state(|it| it == nemesis::ProcessState::Paused, Duration::from_mins(1));
+        victim.await_states("tt");
+        victim.1.signal(SIGCONT).expect("sent");
+        drop(stopped);
+        victim.await_states("SS");
+
+        let script = "import ctypes, sys\n\
+                      libc, id = ctypes.CDLL(None), ctypes.byref(ctypes.c_ulong())\n\
+                      libc.pthread_create(id, None, libc.pause, None)\n\
+                      libc.pthread_create(id, None, libc.getchar, None)\n\
+                      libc.pause()";
+        let child = Command::new("python3").args(["-c", script]).stdin(Stdio::piped()).spawn();
+        let child = child.expect("python3");
+        let process = ProcessIdentity::of(child.id()).expect("it runs");
+        let mut reader = Victim(child, process);
+        reader.await_states("SS");
+        let both = threads_of(&reader.1).into_iter().map(|(_, id)| id).collect();
+        let stopped = StoppedThreads::stop_after(both, 1).expect("ptrace is allowed");
+        // Closing its input wakes the second thread.
+        reader.0.stdin = None;
+        thread::sleep(STOPPED_POLL);
+        reader.await_states("tt");
+        assert!(stopped.release().is_some());
+        reader.await_states("S");
     }
 
     #[test]

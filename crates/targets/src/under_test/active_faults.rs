@@ -3,11 +3,12 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    fmt,
     path::PathBuf,
     sync::{Arc, OnceLock},
 };
 
-use nemesis::{Failpoint, NetworkPlace, Operation, Pool, StoreId};
+use nemesis::{BackupFault, Failpoint, NetworkPlace, Operation, Pool, StoreId};
 use parking_lot::Mutex;
 use tokio::sync::{OwnedRwLockWriteGuard, RwLock};
 
@@ -90,6 +91,31 @@ impl Operations {
     pub(super) fn count(&self, operation: Operation) -> usize {
         self.0.lock().values().filter(|it| it.operation == operation).count()
     }
+}
+
+/// The task of a log backup, as faults reach it. Its methods may block, and faults may overlap.
+pub trait BackupTask: Send + Sync {
+    /// Injects a fault. [`Self::end`] is called even if this fails.
+    fn begin(&self, fault: BackupFault) -> Result<(), String>;
+
+    /// Heals a fault, and returns its observed effect in words. It is called again if it fails.
+    fn end(&self, fault: BackupFault) -> Result<Option<String>, String>;
+}
+
+impl fmt::Debug for dyn BackupTask {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("BackupTask")
+    }
+}
+
+/// A fault of a log backup, with the task that it hit.
+type ActiveBackupFault = (BackupFault, Arc<dyn BackupTask>);
+
+/// The run's log backup, and its faults.
+#[derive(Debug, Default)]
+pub(crate) struct LogBackup {
+    pub(super) task: Mutex<Option<Arc<dyn BackupTask>>>,
+    pub(super) active: Mutex<BTreeMap<usize, ActiveBackupFault>>,
 }
 
 /// The stalls of a cluster.

@@ -18,6 +18,8 @@ mod panics;
 mod progress;
 mod revival;
 
+pub use active_faults::BackupTask;
+
 use crate::{
     UnderTestError,
     faults::{
@@ -48,7 +50,7 @@ use crate::{
     shared,
     undo::state::OwnRecord,
 };
-use active_faults::{Disturbances, Failpoints, Operations, Stalls};
+use active_faults::{Disturbances, Failpoints, LogBackup, Operations, Stalls};
 use client::{
     Abandoning, Security, StartProgram,
     direct::{BatchCounts, Dial},
@@ -105,6 +107,7 @@ pub struct UnderTest {
     groups: Arc<Groups>,
     processor: Arc<ProcessorPressure>,
     stalls: Stalls,
+    log_backup: LogBackup,
     churner: Churner,
     abandoning: Arc<Abandoning>,
     keeps_operators: AtomicBool,
@@ -373,6 +376,7 @@ impl UnderTest {
             groups: Arc::new(Groups::of(groups)),
             processor: Arc::default(),
             stalls: Stalls::default(),
+            log_backup: LogBackup::default(),
             abandoning: Arc::default(),
             keeps_operators: AtomicBool::new(false),
             batch_counts: Arc::default(),

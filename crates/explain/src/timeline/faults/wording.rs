@@ -10,6 +10,9 @@ pub(super) fn of_step(line: &FaultEvent, has_store: bool) -> (Kind, String) {
     let pd = |verb| (Kind::Pd, format!("{} was {verb}", member.as_deref().map_or("PD", cut)));
     let (kind, text) = match (&line.step, line.step.kind()) {
         (Step::Pause, _) => plain(Kind::Paused, "was paused"),
+        (Step::Resume, _) if line.get(field::CLOCK_STOPPED_MS).is_some() => {
+            plain(Kind::Resumed, "was resumed, and its clock had stood still")
+        }
         (Step::Resume, _) => plain(Kind::Resumed, "was resumed"),
         (Step::StartFreeze, _) if has_store => plain(Kind::Paused, "was frozen"),
         (Step::StopFreeze, _) if has_store => plain(Kind::Resumed, "was thawed"),
@@ -23,6 +26,8 @@ pub(super) fn of_step(line: &FaultEvent, has_store: bool) -> (Kind, String) {
         (Step::StartPd, _) => pd("restarted"),
         (Step::StartAbandoning, _) => plain(Kind::Disturbed, "clients began to abandon commits"),
         (Step::StopAbandoning, _) => plain(Kind::Restored, "clients finished their commits again"),
+        (Step::StartBackupFault, _) => plain(Kind::Disturbed, "the log backup was interrupted"),
+        (Step::StopBackupFault, _) => plain(Kind::Restored, "the log backup could continue"),
         (Step::StartChurn, _) => plain(Kind::Disturbed, "PD began to shuffle regions"),
         (Step::StopChurn, _) => plain(Kind::Restored, "PD stopped shuffling regions"),
         (_, StepKind::AsksPd) => {

@@ -37,7 +37,9 @@ use evidence::{
     outages::Outages,
     records::{membership::MembershipRecord, tester::Suspension},
 };
-use histories::{Attempt, ClientId, EventRef, FaultEvent, FaultStep, Process, WhatRef};
+use histories::{
+    Attempt, ClientId, EventRef, FaultEvent, FaultStep, Process, WhatRef, fault::field,
+};
 use inferred::Inference;
 use nemesis::StoreId;
 use proto::kvrpcpb::ApiVersion;
@@ -86,6 +88,10 @@ impl MajorityCheck {
             (FaultStep::StartClockSkew, false) => self.skewed_clocks += 1,
             (FaultStep::StopClockSkew, true) => {
                 self.skewed_clocks = self.skewed_clocks.saturating_sub(1);
+                self.clocks_restored_ns = at_ns;
+            }
+            // What was left of a lease lasts from the end of a pause that stopped the clock.
+            (FaultStep::Resume, _) if step.get(field::CLOCK_STOPPED_MS).is_some() => {
                 self.clocks_restored_ns = at_ns;
             }
             // A host undoes the faults of a silent tester. Only a store's silence is checked later.

@@ -164,6 +164,17 @@ fn a_read_may_use_a_lease() {
 }
 
 #[test]
+fn a_lease_does_not_run_while_its_stores_clock_stands_still() {
+    let read_after_resume = |at_s, clock_stopped_ms: Option<u64>| {
+        let resume = json!({ "stores": [{ "id": 1 }], "clock_stopped_ms": clock_stopped_ms });
+        of_requests([nemesis(218, "resume", resume), get(at_s)].concat())
+    };
+    assert_eq!(read_after_resume(220, Some(9_000)), Some(NotTested));
+    assert_eq!(read_after_resume(225, Some(9_000)), Some(Failed));
+    assert_eq!(read_after_resume(220, None), Some(Failed));
+}
+
+#[test]
 fn kills_and_confirmed_partitions_take_a_majority_too() {
     let under = |faults| Case { faults, ..Case::default() }.result();
     assert_eq!(under(down("kill", &[2, 3], &json!({}))), Some(Failed));

@@ -119,11 +119,20 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
     let has_common_symptom = bug.shown_by.is_some() && bug.name != "tikv-client-scans";
     let mut run = match bug.name {
         "leader-read-behind-follower" => lagging_leader(),
+        "lease-after-vm-pause" => crate::excuses::known::vm_pause::tests::stale_read(),
         "merged-gets" => crate::excuses::known::tests::merged_gets(),
         "lock-waiter-deadlock" => {
             Run::default().with(&crate::checks::lock_waits::tests::known_hang())
         }
+        "waiter-on-free-key" => {
+            Run::default().with(&crate::checks::lock_waits::tests::known_sleeper())
+        }
+        "pd-health-panic" | "pd-resource-page-panic" => {
+            Run::default().with(&crate::checks::guarantees::pd_reads::tests::known_panic(bug.name))
+        }
         "busy-store-after-merge" => crate::excuses::known::busy_store::tests::busy(6, "peer 9"),
+        "checkpoint-after-failed-upload" => crate::checks::log_backup::tests::failed_upload(),
+        "gc-races-with-snapshot" => crate::checks::deleted_keys::tests::gc_race(),
         "feed-stale-old-value" => feed_tests::stale_old_value(),
         "data-key-race" => known_snapshots::tests::key_race(),
         "failed-snapshot-keeps-peer" => known_snapshots::tests::kept_peer(),
@@ -149,7 +158,11 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
     if bug.needs.contains(&Need::ReplicaReads) {
         run.header.insert("follower-reads".into(), true.into());
     }
-    let faults = [(Need::PowerFailure, "power-failure"), (Need::LeaderTransfer, "transfer-leader")];
+    let faults = [
+        (Need::PowerFailure, "power-failure"),
+        (Need::LeaderTransfer, "transfer-leader"),
+        (Need::PdElection, "kill-pd"),
+    ];
     if let Some((_, fault)) = faults.into_iter().find(|(need, _)| bug.needs.contains(need)) {
         let mut events = samples::pause(2, 3);
         for event in &mut events {

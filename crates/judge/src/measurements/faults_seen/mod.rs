@@ -15,6 +15,7 @@ use liveness::FaultSpan;
 use plan::{Confirmation, Family, Fault};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use text::words::seconds;
 
 /// The number of effects, and of errors, shown for a fault.
 const EFFECTS_SHOWN_MAX: usize = 5;
@@ -103,6 +104,9 @@ pub struct FaultSeen {
     /// True if a failpoint was hit.
     #[serde(skip)]
     was_hit: bool,
+    /// True if a resumed store was seen to read a clock that had stood still.
+    #[serde(skip)]
+    has_stopped_clock: bool,
 }
 
 impl FaultSeen {
@@ -275,6 +279,9 @@ impl FaultFinder {
             {
                 fault.confirmed &= fault.lost_majority_in_overlap;
             }
+            if fault.requested().is_some_and(|it| it.action == plan::Verb::PauseVm) {
+                fault.confirmed &= fault.has_stopped_clock;
+            }
             if confirmation == Some(Confirmation::Failpoint) {
                 fault.confirmed = fault.was_hit;
             }
@@ -421,7 +428,13 @@ impl FaultSeen {
                 self.was_hit |= step.step == FaultStep::StopFailpoint && touched.is_some();
                 self.seen.extend(touched);
             }
-            StepKind::Heals | StepKind::AsksPd | StepKind::Observes | StepKind::Unknown => {}
+            StepKind::Heals => {
+                if let Some(ms) = step.get(field::CLOCK_STOPPED_MS) {
+                    self.has_stopped_clock = true;
+                    self.seen.insert(format!("its clock stood still for {}", seconds(ms)));
+                }
+            }
+            StepKind::AsksPd | StepKind::Observes | StepKind::Unknown => {}
         }
     }
 }
@@ -544,6 +557,26 @@ mod tests {
         let failed = seen(vec![(5, invoke("pause", begun)), (6, complete("pause", failed))]);
         assert!(!failed[0].confirmed);
         assert_eq!(failed[0].errors, ["pause: no such process"]);
+    }
+
+    #[test]
+    fn the_pause_of_a_vm_is_confirmed_only_by_its_clock() {
+        let fault = |clock_stopped_ms: Option<u64>| {
+            let paused = json!({ "fault": 0, "name": "pause-vm",
+                "stores": [{ "id": 1, "state": "stopped" }] });
+            seen(vec![
+                (5, invoke("pause", paused.clone())),
+                (6, complete("pause", paused)),
+                (90, invoke("resume", json!({ "fault": 0, "clock_stopped_ms": 3_200 }))),
+                (
+                    91,
+                    complete("resume", json!({ "fault": 0, "clock_stopped_ms": clock_stopped_ms })),
+                ),
+            ])
+            .remove(0)
+        };
+        assert!(fault(Some(3_200)).confirmed && !fault(None).confirmed);
+        assert_eq!(fault(Some(3_200)).effects, ["its clock stood still for 3.2 s"]);
     }
 
     #[test]

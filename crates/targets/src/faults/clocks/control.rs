@@ -10,8 +10,10 @@
 //! | 8 | `i64` | store | the lead of its last raw reading over the true clock, milliseconds |
 //! | 16 | `u8` | tester | the current slot |
 //! | 17 | `u8` | store | 1 once the library is loaded |
-//! | 24 + 16 n | `i64`, `i32` | tester | the wall offset (ms) and drift (ppm) of slot n |
-//! | 36 + 16 n | `u8` | store | 1 once it has read the wall clock with that offset |
+//! | 24 | `i64` | tester | the total of the pauses that the raw clock misses, nanoseconds |
+//! | 32 | `i64` | store | that total at its last raw reading |
+//! | 40 + 16 n | `i64`, `i32` | tester | the wall offset (ms) and drift (ppm) of slot n |
+//! | 52 + 16 n | `u8` | store | 1 once it has read the wall clock with that offset |
 
 use cluster::process_clock::Bend;
 use rustix::fs::{MemfdFlags, memfd_create};
@@ -19,13 +21,16 @@ use std::{
     fs::File,
     io,
     os::{fd::OwnedFd, unix::fs::FileExt},
+    time::Duration,
 };
 
 const MAGIC: u64 = 0x6a74_636c_6f63_6b31;
 const LEAD: u64 = 8;
 const CURRENT: u64 = 16;
 const IS_LOADED: u64 = 17;
-const SLOTS: u64 = 24;
+const STOPPED: u64 = 24;
+const MISSED: u64 = 32;
+const SLOTS: u64 = 40;
 const SLOT_BYTES: u64 = 16;
 const WAS_READ_IN_SLOT: u64 = 12;
 /// A slower clock would stand still or run backwards.
@@ -61,6 +66,18 @@ impl Control {
         let bytes = [&clock.wall_offset_ms.to_ne_bytes()[..], &drift, &[0]].concat();
         self.0.write_all_at(&bytes, slot_at(slot))?;
         Ok(slot)
+    }
+
+    /// Makes the raw clock miss this much of a pause. The store must still be paused, because the
+    /// write need not be atomic.
+    pub fn subtract_pause(&self, length: Duration) -> io::Result<()> {
+        let total_ns = i64::from_ne_bytes(self.read(STOPPED)?) + length.as_nanos() as i64;
+        self.0.write_all_at(&total_ns.to_ne_bytes(), STOPPED)
+    }
+
+    /// Returns true if the store has read its raw clock since the last pause was subtracted.
+    pub fn has_missed_pause(&self) -> io::Result<bool> {
+        Ok(self.read::<8>(MISSED)? == self.read(STOPPED)?)
     }
 
     pub fn is_loaded(&self) -> io::Result<bool> {

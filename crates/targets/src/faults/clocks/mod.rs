@@ -23,12 +23,22 @@ use nemesis::{ClockError, Disturbance, NetworkPlace, StoreId, clock_off};
 pub(crate) use orders::Orders;
 use orders::Seen;
 use parking_lot::Mutex;
-use std::{collections::BTreeMap, fmt::Debug};
+use std::{collections::BTreeMap, fmt::Debug, time::Duration};
 
 /// The clocks of one process.
 pub(crate) trait ProcessClocks: Debug + Send {
     /// Bends them. `None` = the process is gone, or paused: then it obeys when it runs again.
     fn bend(&mut self, clock: Bend) -> Result<Option<Seen>, String>;
+
+    /// Makes the monotonic clock miss this much of the process's current pause.
+    fn subtract_pause(&self, _length: Duration) -> Result<(), String> {
+        Err("the clock of an embedded store cannot be stopped".into())
+    }
+
+    /// Returns true if the process has read that clock since.
+    fn has_missed_pause(&self) -> bool {
+        false
+    }
 }
 
 /// The clocks of a cluster's processes.
@@ -106,6 +116,18 @@ impl Clocks {
         Ok(())
     }
 
+    /// Makes the monotonic clock of a paused store miss this much of the pause, for good.
+    pub(crate) fn subtract_pause(&self, store: StoreId, length: Duration) -> Result<(), String> {
+        let inner = self.0.lock();
+        let uncontrolled = || format!("the clock of store-{store} cannot be controlled");
+        inner.of_store(store).ok_or_else(uncontrolled)?.subtract_pause(length)
+    }
+
+    /// Returns true if the store has read its monotonic clock since [`Self::subtract_pause`].
+    pub(crate) fn has_missed_pause(&self, store: StoreId) -> bool {
+        self.0.lock().of_store(store).is_some_and(ProcessClocks::has_missed_pause)
+    }
+
     /// Ends a fault's disturbance. Returns its effect in words; `None` = it had none.
     pub fn end(&self, fault: usize) -> Result<Option<String>, String> {
         let mut inner = self.0.lock();
@@ -126,6 +148,10 @@ impl Clocks {
 }
 
 impl Inner {
+    fn of_store(&self, store: StoreId) -> Option<&dyn ProcessClocks> {
+        Some(&**self.processes.get(self.stores.get(&store)?)?)
+    }
+
     fn number(&self, place: NetworkPlace) -> Option<ProcessNumber> {
         match place {
             NetworkPlace::Pd => Some(0),

@@ -4,6 +4,7 @@
  * evidence of them in the same memory. Invariants:
  * - The wall clock is off by the current setting's offset.
  * - CLOCK_MONOTONIC_RAW runs at the current setting's rate. It is continuous and never decreases.
+ * - It also misses the pauses that the tester adds to `stopped_ns` while the process is paused.
  * - CLOCK_MONOTONIC is unchanged, because the kernel compares most deadlines with it.
  * - Only the constructor looks up symbols, and nothing else can allocate or lock: jemalloc reads
  *   the clock while it initialises, possibly before the constructor has run.
@@ -49,10 +50,12 @@ struct control {
     _Atomic int64_t lead_ms;
     _Atomic uint8_t current;
     _Atomic uint8_t is_loaded;
+    _Atomic int64_t stopped_ns;
+    _Atomic int64_t missed_ns;
     struct setting settings[256];
 };
 
-static_assert(offsetof(struct control, settings) == 24 && sizeof(struct setting) == 16,
+static_assert(offsetof(struct control, settings) == 40 && sizeof(struct setting) == 16,
               "control.rs has the same layout");
 
 /* A period in which the raw clock has one rate. It is immutable once published. */
@@ -132,6 +135,18 @@ static int64_t true_ns(clockid_t id) {
     return now.tv_sec * BILLION + now.tv_nsec;
 }
 
+/* The raw clock of a machine that stood still during some pauses. A thread that was paused between
+ * two of these reads starts over, or it would see the clock jump. */
+static int64_t running_ns() {
+    for (;;) {
+        int64_t stopped_ns = control->stopped_ns;
+        int64_t now_ns = true_ns(CLOCK_MONOTONIC_RAW);
+        if (stopped_ns != control->stopped_ns) continue;
+        if (control->missed_ns < stopped_ns) control->missed_ns = stopped_ns;
+        return now_ns - stopped_ns;
+    }
+}
+
 static int64_t lead_at(const struct segment *segment, int64_t now_ns) {
     int64_t passed = now_ns - segment->start_ns, ppm = segment->drift_ppm;
     return segment->lead_ns + passed / MILLION * ppm + passed % MILLION * ppm / MILLION;
@@ -143,7 +158,7 @@ static int64_t drifted_ns() {
     for (;;) {
         unsigned index = current_segment;
         const struct segment *segment = &segments[index];
-        int64_t now_ns = true_ns(CLOCK_MONOTONIC_RAW);
+        int64_t now_ns = running_ns();
         uint8_t setting = control->current;
         if (setting == segment->setting) {
             int64_t lead_ns = lead_at(segment, now_ns);
@@ -151,7 +166,7 @@ static int64_t drifted_ns() {
             return now_ns + lead_ns;
         }
         unsigned next = ++last_segment % SEGMENTS;
-        now_ns = true_ns(CLOCK_MONOTONIC_RAW);
+        now_ns = running_ns();
         segments[next] = (struct segment){now_ns, lead_at(segment, now_ns),
                                           control->settings[setting].drift_ppm, setting};
         atomic_compare_exchange_strong(&current_segment, &index, next);

@@ -21,7 +21,9 @@ impl Deployment for LocalCluster {
         let place = |slot: &Slot| StorePlace {
             address: slot.called().to_string(),
             status: slot.status_addr,
-            process: slot.process.as_ref().map(|process| process.identity().clone()),
+            // Nothing may use a store that was only launched.
+            process: (slot.process.as_ref().map(|process| process.identity().clone()))
+                .filter(|_| slot.incarnation.has_served),
         };
         self.stores.iter().map(|(id, slot)| (*id, place(slot))).collect()
     }

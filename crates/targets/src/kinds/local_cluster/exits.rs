@@ -5,7 +5,7 @@
 
 use super::{
     incarnation::Incarnation,
-    launcher::{ENDED_ON_ITS_DISK, Slot},
+    launcher::{ENDED_ON_ITS_DISK, STARTED_AGAIN, Slot},
 };
 use crate::{
     faults::{
@@ -134,10 +134,18 @@ impl Slot {
         }
         let since_injected_error = met_error.map(|at| at.elapsed());
         let circumstances = Circumstances { signal, at_start: !has_served, since_injected_error };
-        let Some(exit) = log.diagnose(circumstances).filter(|_| !self.gave_up_on_disk()) else {
+        let Some(mut exit) = log.diagnose(circumstances).filter(|_| !self.gave_up_on_disk()) else {
             self.ended = Some(ENDED_ON_ITS_DISK.into());
             return;
         };
+        if self.incarnation.was_launched_without_pd && !has_served {
+            // Its fault starts it again in either case, once PD is back.
+            if exit.diagnosis.kind == ExitKind::Unexplained {
+                self.ended = Some("gave up waiting for PD".into());
+                return;
+            }
+            exit.diagnosis.repair = Some(STARTED_AGAIN.into());
+        }
         self.ended = Some(status.clone());
         let log = exit.recorded_in.clone().or_else(|| Some(self.log.clone()));
         let name = self.name.clone();

@@ -5,10 +5,13 @@ use std::time::Instant;
 
 /// One life of a process, from its start to its exit.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Incarnation {
     pub log: IncarnationLog,
     /// True once it served.
     pub has_served: bool,
+    /// True if it was launched while a fault had PD down.
+    pub was_launched_without_pd: bool,
     /// True if it was still running when its fault was healed, so no fault will restart it.
     pub outlived_fault: bool,
     /// True if it runs only so that its data can be read, after an exit that was reported.

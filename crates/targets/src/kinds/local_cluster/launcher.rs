@@ -125,6 +125,8 @@ pub struct Foreign {
 
 /// The end of a process that met an error of its disk, by a fault.
 pub const ENDED_ON_ITS_DISK: &str = "its disk failed";
+/// The repair of a store that crashed as it started.
+pub const STARTED_AGAIN: &str = "started it again";
 
 /// A process's place: it keeps address, data and log over restarts.
 #[derive(Debug)]
@@ -333,7 +335,7 @@ pub fn start_store(
     launcher.open(slot)?;
     slot.begin_incarnation();
     if let Some(foreign) = foreign {
-        return start_foreign_store(launcher, foreign, pds, slot);
+        return start_foreign_store(launcher, foreign, pds, slot, None);
     }
     let flags = StoreArgs {
         parent_pid: std::process::id(),
@@ -359,6 +361,23 @@ pub fn start_store(
         (slot.addr, slot.status_addr) = (addr, Some(status_addr));
     }
     launcher.serves(slot);
+    Ok(())
+}
+
+/// Starts a real store with this id again, and does not wait until it serves. An embedded store is
+/// left as it is.
+pub fn launch_store(
+    launcher: &Launcher,
+    pds: &[SocketAddr],
+    slot: &mut Slot,
+    id: u64,
+) -> Result<(), UnderTestError> {
+    let Some(foreign) = &launcher.foreign else { return Ok(()) };
+    launcher.open(slot)?;
+    slot.begin_incarnation();
+    start_foreign_store(launcher, foreign, pds, slot, Some(id))?;
+    slot.incarnation.has_served = false;
+    slot.incarnation.was_launched_without_pd = true;
     Ok(())
 }
 
@@ -389,11 +408,13 @@ fn start_foreign_pd(
     Ok(())
 }
 
+/// Waits until PD tells the store's id, unless that is given.
 fn start_foreign_store(
     launcher: &Launcher,
     foreign: &Foreign,
     pds: &[SocketAddr],
     slot: &mut Slot,
+    known_id: Option<u64>,
 ) -> Result<(), UnderTestError> {
     let status_addr = slot.status_addr.unwrap_or_else(|| loopback(0));
     let at = (binaries::settled(slot.addr)?, binaries::settled(status_addr)?);
@@ -417,7 +438,10 @@ fn start_foreign_store(
     }
     command.extend(binaries::tikv_command(&programs, pds, (at, called), files));
     let printed = slot.log.with_extension("output.log");
-    let serves = || binaries::store_serves(pds, (at, called));
+    let serves = || match known_id {
+        Some(id) => Some(Ready::Store { id, addr: at.0, status_addr: at.1 }),
+        None => binaries::store_serves(pds, (at, called)),
+    };
     let born = |pid| launcher.born(slot.number, pid);
     let surroundings = launcher.surroundings(slot, &printed, &born);
     let started = launcher.spawner.start_foreign(&slot.name, &command, &surroundings, serves);

@@ -8,8 +8,8 @@
 //!
 //! This file kills, restarts and terminates processes. `startup` creates the cluster, `launcher`
 //! starts one process, `exits` attributes its exit, `disk_faults` injects power failures and I/O
-//! errors, `pd_repair` restarts a PD that a power failure damaged, and `cluster_file` describes the
-//! cluster to other programs.
+//! errors, `store_restart` restarts a store with or without PD, `pd_repair` restarts a PD that a
+//! power failure damaged, and `cluster_file` describes the cluster to other programs.
 
 mod addresses;
 mod as_target;
@@ -26,6 +26,7 @@ mod reconfiguration;
 mod reserved_space;
 pub mod server_log;
 mod startup;
+mod store_restart;
 
 pub use addresses::Addresses;
 pub use cluster_file::{ClusterFile, ProcessEntry};
@@ -43,9 +44,18 @@ use crate::{
     },
     undo::state::OwnRecord,
 };
-use launcher::{ENDED_ON_ITS_DISK, Launcher, Slot, side_by_side, start_side_by_side};
+use launcher::{ENDED_ON_ITS_DISK, Launcher, Slot, side_by_side};
 use run_directory::write_whole;
-use std::{collections::BTreeMap, net::SocketAddr, path::PathBuf, sync::Arc, time::Instant};
+use std::{
+    collections::BTreeMap,
+    net::SocketAddr,
+    path::PathBuf,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// Real PD can hang while it closes its etcd, which loses nothing if it is killed.
+const FOREIGN_PD_END_WITHIN: Duration = Duration::from_secs(1);
 
 /// The processes of an embedded cluster.
 #[derive(Debug)]
@@ -180,9 +190,14 @@ impl LocalCluster {
                 "{pd} is not running, and stores need it"
             )));
         }
-        // A started store gets a disk that works.
+        self.prepare_starts(ids)?;
+        self.start_side_by_side(ids)
+    }
+
+    /// Gives stores a disk that works.
+    fn prepare_starts(&mut self, ids: &[u64]) -> Result<(), UnderTestError> {
         for slot in self.chosen(ids) {
-            slot.incarnation.outlived_fault = slot.process.is_some();
+            slot.incarnation.outlived_fault = slot.process.is_some() && slot.incarnation.has_served;
             let Some(disk) = &slot.disk else { continue };
             disk.change(|it| it.failing = None);
             if slot.ended.as_deref() == Some(ENDED_ON_ITS_DISK) {
@@ -190,18 +205,19 @@ impl LocalCluster {
                 disk.remove(disks::PANIC_MARK).map_err(UnderTestError::Io)?;
             }
         }
-        self.start_side_by_side(ids)
+        Ok(())
     }
 
-    /// Starts those stores that do not run, on their disks as they are.
+    /// Starts those stores that do not serve, on their disks as they are.
     fn start_side_by_side(&mut self, ids: &[u64]) -> Result<(), UnderTestError> {
         let (launcher, pds) = (&self.launcher, &*self.pds_inside());
         let killed = self
             .stores
             .iter_mut()
-            .filter(|(id, slot)| ids.contains(id) && slot.process.is_none())
-            .map(|(_, slot)| slot);
-        let started = start_side_by_side(launcher, pds, killed, &|_| {});
+            .filter(|(id, _)| ids.contains(id))
+            .map(|(_, slot)| slot)
+            .filter(|slot| slot.process.is_none() || !slot.incarnation.has_served);
+        let started = side_by_side(killed, &|slot| store_restart::restart(launcher, pds, slot));
         self.write_cluster_file()?;
         started
     }
@@ -256,6 +272,7 @@ impl LocalCluster {
                 process.end(until);
             }
         }
+        let until = if is_foreign { Instant::now() + FOREIGN_PD_END_WITHIN } else { until };
         let slots = || self.stores.values().chain(&self.pds);
         for process in slots().filter_map(|slot| slot.process.as_ref()) {
             process.ask_to_end();

@@ -1,11 +1,12 @@
-//! Restarts a real PD that a power failure left with an unreadable `LevelDB`.
+//! Restarts a real PD whose start failed: a request crashed it before it served, or a power failure
+//! left it with an unreadable `LevelDB`.
 //!
-//! Stores cannot start without PD, so this known bug (docs/track-record.md) would end the test of
+//! Stores cannot start without PD, so these known bugs (docs/track-record.md) would end the test of
 //! their recovery. PD's databases hold only data that stores report again; ids, timestamps and
 //! membership are in etcd, which is not touched. The failed restart remains a finding.
 
 use super::launcher::{Launcher, Slot, start_pd};
-use crate::UnderTestError;
+use crate::{UnderTestError, observe::exits::IN_METHOD};
 use histories::fault::ExitKind;
 use std::io;
 
@@ -14,19 +15,22 @@ const ERROR_CODE: &str = "ErrLevelDBOpen";
 /// The databases in PD's data directory.
 const DATABASES: [&str; 2] = ["region-meta", "hot-region"];
 
-/// Starts a PD again, after a repair if its first start fails on a `LevelDB`.
+/// Starts a PD again, and once more if a request or a `LevelDB` makes that start fail.
 pub fn restart(launcher: &Launcher, pd: &mut Slot) -> Result<(), UnderTestError> {
     let earlier = pd.by_itself.len();
     let started = start_pd(launcher, pd);
     let exit = pd.by_itself.get(earlier).and_then(|it| it.exit.as_ref());
     let failure = exit.map(|it| &it.diagnosis).filter(|it| it.kind == ExitKind::FailedRestart);
-    if !failure.and_then(|it| it.message.as_ref()).is_some_and(|it| it.contains(ERROR_CODE)) {
-        return started;
-    }
-    let folder = move_aside(pd).map_err(UnderTestError::Io)?;
+    let repair = match failure.and_then(|it| it.message.as_ref()) {
+        Some(message) if message.contains(IN_METHOD) => "restarted PD".to_owned(),
+        Some(message) if message.contains(ERROR_CODE) => {
+            let folder = move_aside(pd).map_err(UnderTestError::Io)?;
+            format!("moved PD's region caches to data/{folder} and restarted it")
+        }
+        _ => return started,
+    };
     start_pd(launcher, pd)?;
     if let Some(exit) = &mut pd.by_itself[earlier].exit {
-        let repair = format!("moved PD's region caches to data/{folder} and restarted it");
         exit.diagnosis.repair = Some(repair);
     }
     Ok(())

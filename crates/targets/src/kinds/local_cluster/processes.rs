@@ -343,6 +343,25 @@ impl ServingProcess {
         Self { child, identity, ready, orders: None, reaped: false, disk, group }
     }
 
+    /// Waits until a foreign program serves that was only launched. Returns its status if it exits
+    /// first, and `None` if the time is over.
+    pub fn await_serving(
+        &mut self,
+        within: Duration,
+        serves: impl Fn() -> bool,
+    ) -> Option<Result<(), ExitStatus>> {
+        let look = || self.ended().map(Err).or_else(|| serves().then_some(Ok(())));
+        let outcome = poll_until_blocking(within, FOREIGN_POLL_EVERY, look)?;
+        // At its launch it had not yet become its program.
+        if outcome.is_ok()
+            && let Some(identity) = ProcessIdentity::of(self.child.id())
+        {
+            programs::note_running(&identity);
+            self.identity = identity;
+        }
+        Some(outcome)
+    }
+
     /// Hands out the pipe that carries orders to it. Returned only once.
     pub fn take_orders(&mut self) -> Option<Orders> {
         self.orders.take()

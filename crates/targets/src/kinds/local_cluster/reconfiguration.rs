@@ -19,9 +19,12 @@ const REFUSALS: [&str; 4] = [
 
 impl LocalCluster {
     /// Kills all servers, deletes their data, and starts a new cluster at the same addresses. A store
-    /// keeps its name and log, although PD may give it another id.
+    /// keeps its name and log, although PD may give it another id. Added stores do not come back.
     pub fn start_afresh(&mut self, config: &Config) -> Result<(), UnderTestError> {
-        let ids = self.stores_as_started();
+        let mut ids = self.stores_as_started();
+        for added in ids.split_off(ids.len() - self.extra_stores()) {
+            self.retire_store(added)?;
+        }
         self.kill(&ids, &(1..=self.pds.len() as u32).collect::<Vec<_>>())?;
         for slot in self.pds.iter().chain(self.stores.values()) {
             std::fs::remove_dir_all(&slot.data_dir).map_err(UnderTestError::Io)?;

@@ -150,7 +150,7 @@ impl LocalCluster {
     }
 
     /// Starts one more store, at this address or a free one. Returns its id.
-    pub(crate) fn add_store(&mut self, at: Option<SocketAddr>) -> Result<u64, UnderTestError> {
+    pub fn add_store(&mut self, at: Option<SocketAddr>) -> Result<u64, UnderTestError> {
         let index = self.stores.len() + self.retired.len();
         let mut slots = [self.new_slot(index, (at.unwrap_or(loopback(0)), loopback(0)))?];
         // PD rejects a store that is older than all others.
@@ -161,11 +161,13 @@ impl LocalCluster {
             .make_groups(&slots)
             .and_then(|()| self.mount_small_disks(&slots))
             .and_then(|()| start_store(&self.launcher, &self.pds_inside(), &mut slots[0]));
-        let [slot] = slots;
-        let Some(id) = store_id(&slot) else {
+        let [mut slot] = slots;
+        // After `start_afresh`, another store may still be listed under this id.
+        let Some(id) = store_id(&slot).filter(|id| !self.stores.contains_key(id)) else {
+            slot.process = None;
             self.retired.push((None, slot));
             started?;
-            return Err(UnderTestError::Unexpected("a new store has no id".into()));
+            return Err(UnderTestError::Unexpected("a new store has no id of its own".into()));
         };
         self.admit_store(id, slot)?;
         self.write_cluster_file()?;

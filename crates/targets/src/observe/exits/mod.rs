@@ -8,6 +8,7 @@ mod cause;
 mod record;
 
 pub use cause::Circumstances;
+pub(crate) use record::IN_METHOD;
 
 use histories::fault::ExitDiagnosis;
 use run_directory::plain_file;

@@ -28,6 +28,10 @@ const ABORTS: [&str; 9] = [
 /// The FATAL record after which TiKV keeps running: it could not write one of its log files.
 const LOGGER_ERROR: &str = "logger encountered error";
 
+/// Precedes the name of the gRPC method in which a Go server panicked. The message and the file of
+/// a nil dereference say too little to tell one such bug from another.
+pub(crate) const IN_METHOD: &str = " in the gRPC method ";
+
 /// The fields of a log line, under the names that the JSON format gives them.
 type Fields = BTreeMap<String, String>;
 
@@ -81,7 +85,8 @@ fn without_repetition(error: &str) -> &str {
 
 fn printed(line: &str, following: &[&str]) -> Option<ExitDiagnosis> {
     if line.starts_with("panic: ") || line.starts_with("fatal error: ") {
-        return Some(record(line, go_frame(following.iter().copied())));
+        let method = grpc_method(following).map_or_default(|name| format!("{IN_METHOD}{name}"));
+        return Some(record(&format!("{line}{method}"), go_frame(following.iter().copied())));
     }
     if line.starts_with("thread '")
         && let Some((_, location)) = line.split_once(" panicked at ")
@@ -99,6 +104,14 @@ fn printed(line: &str, following: &[&str]) -> Option<ExitDiagnosis> {
 fn go_frame<'a>(lines: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let mut files = lines.filter_map(|line| line.strip_prefix('\t')?.split(' ').next());
     files.find(|it| it.contains(".go:") && !it.contains("runtime/") && !it.contains("/zap@"))
+}
+
+/// Returns the method that the first goroutine of a stack trace served. Its generated handler is
+/// called `PACKAGE._SERVICE_METHOD_Handler`.
+fn grpc_method<'a>(lines: &[&'a str]) -> Option<&'a str> {
+    let frames = lines.iter().skip_while(|line| !line.starts_with("goroutine "));
+    let mut frames = frames.take_while(|line| !line.is_empty());
+    frames.find_map(|line| Some(line.split_once("_Handler(")?.0.rsplit_once('_')?.1))
 }
 
 fn record(message: &str, location: Option<&str>) -> ExitDiagnosis {
@@ -147,6 +160,14 @@ mod tests {
             ),
             (
                 "panic: nil\n\npanic()\n\t/runtime/panic.go:1 +0x1\nf()\n\t/a.go:3 +0x2",
+                "panic: nil (/a.go:3)",
+            ),
+            (
+                "panic: nil\n\ngoroutine 7:\nf()\n\t/a.go:3\npdpb._PD_GetStore_Handler({0x1})\n\t/b.go:4",
+                "panic: nil in the gRPC method GetStore (/a.go:3)",
+            ),
+            (
+                "panic: nil\n\ngoroutine 7:\nf()\n\t/a.go:3\n\ngoroutine 8:\npdpb._PD_Tso_Handler({0x1})",
                 "panic: nil (/a.go:3)",
             ),
             ("thread 'a' (7) panicked at src/a.rs:1:2:\nno leader", "no leader (src/a.rs:1:2)"),

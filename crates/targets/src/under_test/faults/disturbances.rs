@@ -1,9 +1,9 @@
 //! Disturbances of PD, of clocks and of the network by faults, and their observed effects.
 //!
 //! In: a fault's disturbance, and its end. Out: PD paused or killed, and running again; clocks
-//! bent, and right again; ways cut, and mended. One fault hurts PD's process at a time, and no
-//! store is started meanwhile: a starting store waits for PD, so a start that holds the cluster
-//! would keep PD from being started.
+//! bent, and right again; ways cut, and mended. One fault hurts PD's process at a time. Nothing
+//! waits for a store to start or stop meanwhile: the store needs PD, so a wait that holds the
+//! cluster would keep PD from being started.
 
 use super::aims::NEXT_VICTIM;
 use crate::{
@@ -33,7 +33,12 @@ impl Disturbances {
         turn.map_err(|_| failed("PD stayed down, and a store cannot start without it"))
     }
 
-    /// Waits until no fault has PD down, and no store is being started.
+    /// Returns true if [`Self::with_pd`] would wait.
+    pub(crate) fn withholds_pd(&self) -> bool {
+        self.turns.try_read().is_err()
+    }
+
+    /// Waits until no fault has PD down, and no start of a store is awaited.
     pub(crate) async fn turn(&self) -> Result<OwnedRwLockWriteGuard<()>, TargetError> {
         let turn = timeout(TURN_PATIENCE, Arc::clone(&self.turns).write_owned()).await;
         turn.map_err(|_| failed("stores were still starting, and they need PD"))
@@ -91,6 +96,7 @@ impl UnderTest {
             Disturbance::Operation { operation, store } => {
                 return self.begin_operation(fault, operation, store).await;
             }
+            Disturbance::LogBackup(what) => return self.begin_backup_fault(fault, what).await,
             Disturbance::AbandonTransactions => {
                 self.abandoning.begin(fault);
                 return Ok(());
@@ -196,6 +202,9 @@ impl UnderTest {
     ) -> Result<Option<String>, TargetError> {
         if self.is_stall(fault) {
             return Ok(self.end_stall(fault).await);
+        }
+        if self.is_backup_fault(fault) {
+            return self.end_backup_fault(fault).await;
         }
         if self.machines.has(fault) {
             let touched = self.on_machines(move |it| it.end(fault)).await;

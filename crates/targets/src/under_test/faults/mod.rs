@@ -12,8 +12,10 @@ pub(crate) mod failpoints;
 mod full_disks;
 mod guard;
 mod late_exits;
+mod log_backup;
 pub(crate) mod operations;
 pub(crate) mod stalls;
+mod vm_pauses;
 
 use super::{ASK_AGAIN, POLL, StorePlace, UnderTest, failed};
 use crate::{
@@ -156,6 +158,14 @@ impl Cluster for UnderTest {
         self.control(Control::Resume, stores)
     }
 
+    fn resume_vms(
+        &self,
+        stores: Vec<StoreId>,
+        missed: Duration,
+    ) -> Pending<'_, (Vec<SeenProcess>, bool)> {
+        Box::pin(self.resume_without_pause(stores, missed))
+    }
+
     fn kill(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         self.control(Control::Kill, stores)
     }
@@ -194,6 +204,12 @@ impl Cluster for UnderTest {
 
     fn start(&self, stores: Vec<StoreId>) -> Pending<'_, Vec<SeenProcess>> {
         Box::pin(async move {
+            if self.disturbances.withholds_pd() {
+                // The stores then meet PD in the moment at which it begins to serve again.
+                let early = stores.clone();
+                let launch = self.with_local(move |it, _| it.launch_without_pd(&early)).await;
+                launch.map_err(failed)?.transpose().map_err(failed)?;
+            }
             let _pd_runs = self.disturbances.with_pd().await?;
             self.control(Control::Start, stores).await
         })

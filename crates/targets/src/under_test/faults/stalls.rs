@@ -5,9 +5,13 @@ use crate::{
     under_test::{UnderTest, active_faults::Stall, failed},
 };
 use nemesis::{NetworkPlace, Pool, StoreId, TargetError};
-use rand::{SeedableRng, rngs::StdRng, seq::SliceRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use std::sync::Arc;
 use tokio::task::spawn_blocking;
+
+/// A stall of background work lets its threads enter or leave at most this many system calls. That
+/// covers the first task after they wake up.
+const CALL_STEPS_MAX: u32 = 12;
 
 impl UnderTest {
     /// Returns the pools that can be stalled, or why there are none. The stores must be serving.
@@ -30,6 +34,9 @@ impl UnderTest {
 
     /// Stalls a pool until [`Self::end_stall`] is called with this number. It has no effect on a
     /// pool that is stalled already.
+    ///
+    /// Background threads mostly sleep, so a stop at a random time seldom meets them at work. For
+    /// two seeds of three, they run on until one of their next system calls.
     pub async fn stall(
         &self,
         fault: usize,
@@ -43,8 +50,9 @@ impl UnderTest {
             let all = threads_of(&process).into_iter().filter(|it| pool.has_thread(&it.0));
             let (mut threads, name) = (all.map(|it| it.1).collect::<Vec<_>>(), pool.name());
             let size = threads.len();
+            let mut random = StdRng::seed_from_u64(seed);
             if pool == Pool::Grpc {
-                threads.shuffle(&mut StdRng::seed_from_u64(seed));
+                threads.shuffle(&mut random);
                 threads.truncate(size.div_ceil(2));
             }
             let subject = match threads.len() {
@@ -56,7 +64,9 @@ impl UnderTest {
             let mut active = active.lock();
             if active.values().all(|it| it.victim != (store, pool)) {
                 let why = |error| format!("cannot stop {subject}: {error}");
-                let threads = StoppedThreads::stop(threads).map_err(why)?;
+                let awaits_call = pool.is_background() && random.random_ratio(2, 3);
+                let steps = if awaits_call { random.random_range(1..=CALL_STEPS_MAX) } else { 0 };
+                let threads = StoppedThreads::stop_after(threads, steps).map_err(why)?;
                 active.insert(fault, Stall { victim: (store, pool), threads, subject });
             }
             Ok(())

@@ -1,8 +1,8 @@
 //! The clocks of a real store, altered by the library of `preload.c`.
 //!
-//! In: an offset for the wall clock and a rate for `CLOCK_MONOTONIC_RAW`. Out: what the store was
-//! seen to read. The library and its control memory are anonymous files that the store inherits, so
-//! they work with `noexec` mounts and in user namespaces, and leave nothing behind.
+//! In: an offset for the wall clock and a rate and pauses for `CLOCK_MONOTONIC_RAW`. Out: what the
+//! store was seen to read. The library and its control memory are anonymous files that the store
+//! inherits, so they work with `noexec` mounts and in user namespaces, and leave nothing behind.
 
 #[cfg(test)]
 mod tests;
@@ -151,5 +151,16 @@ impl StoreClocks {
 impl ProcessClocks for StoreClocks {
     fn bend(&mut self, clock: Bend) -> Result<Option<Seen>, String> {
         self.set(clock).map_err(|error| format!("{}: {error}", self.process))
+    }
+
+    fn subtract_pause(&self, length: Duration) -> Result<(), String> {
+        if self.process.state() != ProcessState::Paused {
+            return Err(format!("{} is not paused", self.process));
+        }
+        self.control.subtract_pause(length).map_err(|error| format!("{}: {error}", self.process))
+    }
+
+    fn has_missed_pause(&self) -> bool {
+        self.control.has_missed_pause().unwrap_or(false)
     }
 }

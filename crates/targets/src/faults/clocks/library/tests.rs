@@ -115,6 +115,27 @@ fn no_thread_sees_the_raw_clock_go_back() {
 }
 
 #[test]
+fn the_raw_clock_misses_a_pause_that_is_subtracted() {
+    use nix::sys::signal::Signal::{SIGCONT, SIGSTOP};
+    let (mut reader, preloaded) = Reader::start();
+    let process = ProcessIdentity::of(reader.child.id()).expect("it runs");
+    let clock = preloaded.clock(process.clone());
+    let missed = Duration::from_millis(30);
+    assert!(clock.subtract_pause(missed).expect_err("it runs").contains("not paused"));
+    for total_ms in [30, 60] {
+        process.signal(SIGSTOP).expect("sent");
+        process.await_state(|state| state == ProcessState::Paused, STARTS_WITHIN);
+        std::thread::sleep(missed * 2);
+        clock.subtract_pause(missed).expect("it is paused");
+        process.signal(SIGCONT).expect("sent");
+        reader.assert_offset("read", WALL, 0, 1);
+        assert!(!clock.has_missed_pause());
+        reader.assert_offset("read", RAW, -total_ms, 1);
+        assert!(clock.has_missed_pause());
+    }
+}
+
+#[test]
 fn an_update_that_the_tester_abandons_changes_nothing() {
     let (mut reader, preloaded) = Reader::start();
     preloaded.set(Bend { drift_ppm: 0, wall_offset_ms: 5_000 }).expect("set");

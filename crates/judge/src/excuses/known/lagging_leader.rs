@@ -15,23 +15,17 @@
 //! leader        ┊◄ ─ ─ ─ ─ ─ ─ ├─ get: 0 ─┤
 //! ```
 
-mod calls;
-
-use calls::{Call, Place, calls};
-use checker::{Collector, Options, Validity};
+use super::raw_calls::{Call, Place, Times, calls, check_with};
+use checker::{Options, Validity};
 use evidence::outages::Outages;
 use findings::Kind;
-use histories::{Event, Operation, Process};
-use std::collections::BTreeMap;
+use histories::{Event, Operation};
 
 /// A slower read is not explained.
 const READ_NS_MAX: u64 = 2_000_000_000;
 /// The findings that a missed write can become.
 pub(crate) const EFFECTS: [Kind; 5] =
     [Kind::OldValue, Kind::NoOrder, Kind::LostUpdate, Kind::MissingKey, Kind::UnexpectedKey];
-
-/// New times for the two events of some reads, by the positions of those events.
-type Times = BTreeMap<[usize; 2], [u64; 2]>;
 
 /// A write that is known to be committed from some time on.
 struct Commit<'a> {
@@ -52,23 +46,6 @@ pub(crate) fn check_rest(
     let first =
         check_with(events.to_vec(), backdated(&calls, &Outages::of_events(events)), options)?;
     Some(first.merge(check_with(events.to_vec(), postponed(&calls, end_ns), options)?))
-}
-
-fn check_with(mut events: Vec<Event>, times: Times, options: &Options) -> Option<Validity> {
-    let id = |it: &Event| if let Process::Client(id) = it.process { id } else { 0 };
-    let unused = events.iter().map(id).max()?.checked_add(1)?..u64::MAX;
-    for ((positions, times), id) in times.into_iter().zip(unused) {
-        for (at, time_ns) in positions.into_iter().zip(times) {
-            // It may now overlap another operation of its client.
-            (events[at].process, events[at].time_ns) = (Process::Client(id), time_ns);
-        }
-    }
-    events.sort_by_key(|it| it.time_ns);
-    let mut collector = Collector::new();
-    for (index, event) in (0..).zip(events) {
-        collector.push(Event { index, ..event }).ok()?;
-    }
-    Some(checker::check(&collector.finish(), options).validity)
 }
 
 /// The reads of a write's keys that ended while it was open, or up to `late_ns` afterwards.
@@ -195,7 +172,7 @@ fn may_lag(read: &Call<'_>, write: &Call<'_>, seen_ns: u64, commits: &[Commit<'_
 #[cfg(test)]
 mod tests {
     use super::*;
-    use histories::{Answer, Attempt, Outcome, What};
+    use histories::{Answer, Attempt, Outcome, Process, What};
 
     /// Each call on the one key is a put or a get, with its value, times and store.
     fn validity(calls: &[(&str, &str, [u64; 2], Option<u64>)]) -> Option<Validity> {

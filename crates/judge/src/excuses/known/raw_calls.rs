@@ -1,7 +1,12 @@
-//! The raw calls of a history, with the stores that served them.
+//! The raw calls of a history, with the stores that served them, for the known bugs that make a
+//! read late. A recogniser moves such reads in time, and the history is then checked again.
 
-use histories::{Answer, Attempt, Event, Key, Operation, Outcome, Value, What};
+use checker::{Collector, Options, Validity};
+use histories::{Answer, Attempt, Event, Key, Operation, Outcome, Process, Value, What};
 use std::collections::BTreeMap;
+
+/// New times for the two events of some reads, by the positions of those events.
+pub(super) type Times = BTreeMap<[usize; 2], [u64; 2]>;
 
 /// An operation that did not fail.
 pub(super) struct Call<'a> {
@@ -56,6 +61,28 @@ pub(super) fn calls(events: &[Event], includes_open: bool) -> Vec<Call<'_>> {
     calls.extend(open.into_values().filter(|_| includes_open));
     calls.sort_by_key(|it| it.completed_ns);
     calls
+}
+
+/// Checks a history whose reads have these times.
+pub(super) fn check_with(
+    mut events: Vec<Event>,
+    times: Times,
+    options: &Options,
+) -> Option<Validity> {
+    let id = |it: &Event| if let Process::Client(id) = it.process { id } else { 0 };
+    let unused = events.iter().map(id).max()?.checked_add(1)?..u64::MAX;
+    for ((positions, times), id) in times.into_iter().zip(unused) {
+        for (at, time_ns) in positions.into_iter().zip(times) {
+            // It may now overlap another operation of its client.
+            (events[at].process, events[at].time_ns) = (Process::Client(id), time_ns);
+        }
+    }
+    events.sort_by_key(|it| it.time_ns);
+    let mut collector = Collector::new();
+    for (index, event) in (0..).zip(events) {
+        collector.push(Event { index, ..event }).ok()?;
+    }
+    Some(checker::check(&collector.finish(), options).validity)
 }
 
 /// Leaves out the attempts that failed and were repeated.
