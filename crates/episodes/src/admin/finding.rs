@@ -118,7 +118,7 @@ impl Explained {
             (Symptom::Crash, .., seen) => format!("A server exited: {seen}"),
             (Symptom::Panic, _, value, _) => {
                 let message = seen.as_str().unwrap_or_default();
-                format!("PD panicked as it set {item} to {value}, and went on: {message:?}")
+                format!("PD panicked as it set {item} to {value}, and went on: {message}")
             }
             (Symptom::Silence, .., seen) => format!("A server runs, but does not serve: {seen}"),
             (_, Some(fact), own, seen) => {

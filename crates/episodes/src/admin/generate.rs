@@ -13,7 +13,7 @@ use super::{
     exceptions::{self, Allowance},
     execution::Execution,
     listing::resource_group,
-    trace::Trace,
+    trace::{Entry, Trace},
     values,
     view::{FORGOTTEN, REMOVED, View},
 };
@@ -39,9 +39,8 @@ const BURST: [(Draw, usize); 7] = [
 ];
 const STORE_BURSTS: usize = 2;
 const STORE_BURST: usize = 24;
-/// Two negative values can cancel each other, so they come in several bursts.
 const NEGATIVE_BURSTS: usize = 3;
-const NEGATIVE_BURST: usize = 48;
+const NEGATIVE_BURST: usize = 64;
 /// The modes of a resource group in PD's protocol: request units, and raw resources.
 const MODES: [u8; 4] = [1, 1, 1, 2];
 /// PD has no page of the schedulers that it could run. These need no arguments.
@@ -227,7 +226,13 @@ impl Generator {
         let change = match (draw, self.random.random_range(0..10)) {
             (Draw::Setting(start), _) => self.setting(start, now, true)?,
             (Draw::Negative, _) => {
-                let change = self.negatives().choose(&mut self.random)?.clone();
+                // Two negative values can cancel each other, as a duration and its interval do.
+                let stem = |item: &str| item.rsplit_once('-').map(|it| it.0.to_owned());
+                let accepted = run.trace.entries.iter().flat_map(Entry::acknowledged);
+                let taken: BTreeSet<_> = accepted.map(|it| stem(&it.item)).collect();
+                let mut open = self.negatives();
+                open.retain(|it| !taken.contains(&stem(&it.item)));
+                let change = open.choose(&mut self.random)?.clone();
                 self.negated.insert(change.item.clone());
                 // The settings of a scheduler that an earlier episode added are not there now.
                 now.contains_key(&change.item).then_some(change)?
