@@ -34,6 +34,7 @@ plans! {
     api_switch_hides_keys
     api_switch_skips_keys
     cached_weak_read
+    checkpoint_after_failed_upload
     client_go_commit_abort
     client_go_one_pc_timestamp
     client_go_pipelined_commit

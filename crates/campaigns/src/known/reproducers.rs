@@ -24,6 +24,7 @@ const PLANS: &[(&str, &str)] = plans![
     "api-switch-hides-keys",
     "api-switch-skips-keys",
     "cached-weak-read",
+    "checkpoint-after-failed-upload",
     "client-go-commit-abort",
     "client-go-one-pc-timestamp",
     "client-go-pipelined-commit",
@@ -46,9 +47,11 @@ const PLANS: &[(&str, &str)] = plans![
     "flushed-lock-panic",
     "foreign-rollback",
     "gc-during-read",
+    "gc-races-with-snapshot",
     "ingest-tears-batch",
     "key-ttl-panic",
     "leader-read-behind-follower",
+    "lease-after-vm-pause",
     "lookup-lock-panic",
     "memory-engine-blocks-restart",
     "memory-lock-after-gc",
@@ -59,8 +62,14 @@ const PLANS: &[(&str, &str)] = plans![
     "overlapped-rollback",
     "pd-drops-evictions",
     "pd-drops-unmatched-rule",
+    "pd-forgets-store-limit",
+    "pd-health-panic",
+    "pd-negative-hot-history",
     "pd-power-failure",
+    "pd-query-region-panic",
+    "pd-raw-resource-group",
     "pd-resets-split-bucket",
+    "pd-resource-page-panic",
     "pd-stale-controller-config",
     "pd-stale-default-rule",
     "pd-zero-interval-panic",
@@ -79,6 +88,7 @@ const PLANS: &[(&str, &str)] = plans![
     "scan-mvcc-panic",
     "shared-lock-on-primary",
     "shared-locks-panic",
+    "start-during-pd-election",
     "tikv-client-async-locks",
     "tikv-client-checked-key",
     "tikv-client-early-rollback",
@@ -100,14 +110,27 @@ const PLANS: &[(&str, &str)] = plans![
     "ttl-interval-panic",
     "unchecked-async-commit",
     "value-after-rollback",
+    "waiter-on-free-key",
     "write-after-import",
     "zero-blocks-restart",
 ];
 
-/// The bugs whose plans can pass on a build that has them: three races, and one whose plan shows only
-/// one of its forms.
-const CAN_ESCAPE: [&str; 4] =
-    ["flashback-stays-closed", "ingest-tears-batch", "pool-resize-deadlock", "tikv-client-scans"];
+/// The bugs whose plans can pass on a build that has them: races, and `tikv-client-scans`, whose plan
+/// shows only one of its forms.
+const CAN_ESCAPE: &[&str] = &[
+    "checkpoint-after-failed-upload",
+    "flashback-stays-closed",
+    "gc-races-with-snapshot",
+    "ingest-tears-batch",
+    "lease-after-vm-pause",
+    "pd-health-panic",
+    "pd-query-region-panic",
+    "pd-resource-page-panic",
+    "pool-resize-deadlock",
+    "start-during-pd-election",
+    "tikv-client-scans",
+    "waiter-on-free-key",
+];
 
 /// Keys rotate while PD moves replicas.
 const KEY_RACE: &str = "--nemesis churn --stores 4 --workload txn-register --keys 30 --rate 20 \

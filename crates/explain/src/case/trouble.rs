@@ -45,6 +45,8 @@ pub enum Evidence<'a> {
         /// The time of the first wrong one.
         wrong_ns: u64,
     },
+    /// Its check saw this store break a guarantee by itself.
+    Store(u64),
     /// The client under test failed by itself.
     Client,
     /// The requests of an episode show the cause.

@@ -128,6 +128,12 @@ fn of_trouble(scene: &Scene<'_>, trouble: &Trouble<'_>) -> Explanation {
             it.name = "timestamps-went-back".into();
             blame_pd(scene, &mut it, *correct_ns..=*wrong_ns);
         }
+        Evidence::Store(store) => {
+            let at_ns = finding.at_ns.unwrap_or_default();
+            before(scene, &mut it, Some(*store), at_ns.saturating_sub(BEFORE_NS)..=at_ns);
+            it.conclusion =
+                format!("the evidence points to store-{store}, whose own response was wrong");
+        }
         Evidence::Client => {
             add_last_events(scene, &mut it);
             it.conclusion = "the evidence points to the client under test, not to a server".into();

@@ -2,7 +2,7 @@
 //! and how it was first noticed. No verdict depends on these model-labelled classes.
 
 use Class::{Defaults, NotCounted, Special};
-use First::{Experiment, Reading, Search, Unrecorded};
+use First::{Experiment, Reading, Search, Unrecorded, Upstream};
 
 /// How an entry counts in the headline.
 #[derive(Clone, Copy)]
@@ -21,6 +21,7 @@ pub(super) enum First {
     Search,
     Reading,
     Experiment,
+    Upstream,
     Unrecorded,
 }
 
@@ -139,4 +140,15 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("tikv-client-unseen-write", Reading, NotCounted("Upstream may consider it intended")),
     ("client-go-one-pc-timestamp", Search, Defaults),
     ("tikv-client-one-pc-timestamp", Reading, Defaults),
+    ("checkpoint-after-failed-upload", Upstream, Defaults),
+    ("gc-races-with-snapshot", Upstream, Defaults),
+    ("lease-after-vm-pause", Upstream, Defaults),
+    ("waiter-on-free-key", Upstream, Defaults),
+    ("start-during-pd-election", Upstream, Defaults),
+    ("pd-query-region-panic", Upstream, Defaults),
+    ("pd-health-panic", Upstream, NotCounted("PD catches the panic")),
+    ("pd-resource-page-panic", Search, NotCounted("PD catches the panic")),
+    ("pd-raw-resource-group", Upstream, NotCounted("Needs a mode that PD does not implement")),
+    ("pd-negative-hot-history", Upstream, NotCounted("Needs an absurd value")),
+    ("pd-forgets-store-limit", Upstream, Defaults),
 ];

@@ -9,8 +9,8 @@
 use super::{
     Affected, KnownBug, Matcher,
     Need::{
-        self, ChangeFeed, InOwnRun, LeaderTransfer, MergedGets, PowerFailure, ReplicaReads,
-        Setting, StockScan, Traced,
+        self, ChangeFeed, InOwnRun, LeaderTransfer, MergedGets, PdElection, PowerFailure,
+        ReplicaReads, Setting, StockScan, Traced,
     },
     versions::Merge,
 };
@@ -800,7 +800,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
     },
     KnownBug {
         name: "pd-zero-interval-panic",
-        meaning: "PD accepts zero for an interval, and then crashes",
+        meaning: "PD accepts zero or less for an interval, and then crashes",
         cause: "The interval reaches a ticker unchecked",
         severity: Crash,
         affected: PD,
@@ -1189,6 +1189,167 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV_CLIENT,
         needs: &[Traced("one-phase commit, a lost response and a split")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "checkpoint-after-failed-upload",
+        meaning: "After a failed upload, a log backup's checkpoint passes commits that it lacks",
+        cause: "The next flush repeats only the files of the failed one, but reports a new \
+                checkpoint",
+        severity: WrongData,
+        affected: Affected {
+            fixed: &["8.5.9"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/20522", "2026-12-24")),
+            ..tikv_from("6.2.0")
+        },
+        upstream: Some("https://github.com/tikv/tikv/issues/19897"),
+        workaround: Some("After an outage of the storage, take a full backup"),
+        needs: &[Traced("a log backup, and an outage of its storage")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "gc-races-with-snapshot",
+        meaning: "A deleted key can return on a replica that receives a snapshot during GC",
+        cause: "GC decides to remove a delete that hides nothing, and writes that after a snapshot \
+                has brought the older versions back",
+        severity: WrongData,
+        affected: Affected {
+            master: Some(merged("https://github.com/tikv/tikv/pull/20526", "2026-12-22")),
+            ..tikv_from("5.0.0")
+        },
+        upstream: Some("https://github.com/tikv/tikv/issues/20503"),
+        workaround: Some("Leave gc.max-write-bytes-per-sec at 0, which makes the race rare"),
+        needs: &[Traced("a GC that is throttled or stalled, and a snapshot")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "lease-after-vm-pause",
+        meaning: "A store serves stale reads after its virtual machine was paused",
+        cause: "The pause also stops the clock that measures its lease",
+        severity: WrongData,
+        affected: TIKV,
+        upstream: Some("https://github.com/tikv/tikv/issues/20461"),
+        needs: &[Traced("a pause that stops the monotonic clock")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "waiter-on-free-key",
+        meaning: "Waiters for a lock sleep until their timeout, although the key is free",
+        cause: "A woken fair waiter that fails without locking the key wakes nobody",
+        severity: Stall,
+        affected: Affected {
+            fixed: &["8.5.9"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/20342", "2026-11-02")),
+            ..tikv_from("7.0.0")
+        },
+        upstream: Some("https://github.com/tikv/tikv/issues/20339"),
+        workaround: Some("Turn off fair locking: set tidb_pessimistic_txn_fair_locking to OFF"),
+        needs: &[Traced("fair locking, and a waiter that fails")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "start-during-pd-election",
+        meaning: "A store can panic if it starts while PD elects a leader",
+        cause: "Its first request for a timestamp is not repeated",
+        severity: Crash,
+        affected: Affected {
+            master: Some(merged("https://github.com/tikv/tikv/pull/20079", "2026-09-15")),
+            ..TIKV
+        },
+        upstream: Some("https://github.com/tikv/tikv/issues/18109"),
+        workaround: Some("Start the store again"),
+        needs: &[PdElection],
+        matcher: Matcher { crash: Some("failed to get timestamp from PD"), ..NOTHING },
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-query-region-panic",
+        meaning: "PD crashes if a client queries regions while it starts",
+        cause: "QueryRegion does not check that the server has started",
+        severity: Crash,
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/11811", "2026-12-07", 678)),
+            ..PD
+        },
+        upstream: Some("https://github.com/tikv/pd/issues/11180"),
+        workaround: Some("Start PD again"),
+        needs: &[PdElection],
+        matcher: Matcher {
+            crash: Some("nil pointer dereference in the gRPC method QueryRegion"),
+            ..NOTHING
+        },
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-health-panic",
+        meaning: "PD's health page panics while PD starts, and PD catches that",
+        cause: "The page uses etcd's client before it exists",
+        severity: Crash,
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/10982", "2026-07-06", 443)),
+            ..PD
+        },
+        upstream: Some("https://github.com/tikv/pd/issues/10978"),
+        needs: &[Traced("a request for the health page"), PdElection],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-resource-page-panic",
+        meaning: "The resource manager's pages panic while PD starts, and PD catches that",
+        cause: "They use the server before the manager has been given it",
+        severity: Crash,
+        affected: PD,
+        needs: &[Traced("a request for such a page"), PdElection],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-raw-resource-group",
+        meaning: "PD panics if a resource group is created in raw mode",
+        cause: "The protocol has that mode, but PD neither implements nor rejects it",
+        severity: Crash,
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/11492", "2026-11-09", 603)),
+            ..PD
+        },
+        upstream: Some("https://github.com/tikv/pd/issues/11491"),
+        needs: &[Traced("a resource group in raw mode")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-negative-hot-history",
+        meaning: "PD accepts a negative duration for its hot-region scheduler, and then crashes",
+        cause: "The duration becomes the size of an allocation",
+        severity: Crash,
+        affected: Affected {
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/11420", "2026-11-16", 617)),
+            ..PD
+        },
+        upstream: Some("https://github.com/tikv/pd/issues/11409"),
+        needs: &[Traced("an online change to a negative duration")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "pd-forgets-store-limit",
+        meaning: "After a restart of PD, a new store does not get the limit that was set for all",
+        cause: "The limit for future stores is kept only in memory",
+        severity: WrongData,
+        affected: Affected {
+            fixed: &["8.5.9"],
+            master: Some(merged_in_pd("https://github.com/tikv/pd/pull/10900", "2026-08-21", 483)),
+            ..PD
+        },
+        upstream: Some("https://github.com/tikv/pd/issues/10898"),
+        workaround: Some("Set the limit again after adding a store"),
+        needs: &[Traced("a limit for all stores, a restart of PD and a new store")],
         matcher: TRACED,
         ..BLANK
     },

@@ -40,8 +40,8 @@ fn described(it: &ReturnedKey) -> String {
     };
     let side = if it.is_collectable() { "below" } else { "above" };
     format!(
-        "store-{} returned the deleted key {}{contrast}; the delete is {side} the GC safe point",
-        it.store, it.key
+        "store-{} returned the deleted key {} of region {}{contrast}; the delete is {side} the GC safe point",
+        it.store, it.key, it.region
     )
 }
 
@@ -83,7 +83,7 @@ impl Check for DeletedKeyCheck {
         let findings = by_cause.into_iter().map(|(cause, keys)| {
             let (at_ns, first) = keys[0];
             let finding = violation("resurrected key", described(first))
-                .about(Some(Subject::Region(first.region)))
+                .about(Some(Subject::Process(format!("store-{}", first.store))))
                 .at(Some(at_ns))
                 .shown_by(keys[1..].iter().take(EVIDENCE_MAX).map(|it| described(it.1)).collect());
             Finding { cause, ..finding }

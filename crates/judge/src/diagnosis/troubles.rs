@@ -99,6 +99,10 @@ fn trouble<'a>(run: &'a Verdict, finding: &'a Finding, timeline: &Timeline) -> T
         it.evidence = times.unwrap_or(Evidence::None);
     } else if matches!(finding.kind, Kind::Stall | Kind::NotRecovered) {
         add_other_stall(&mut it, run, timeline);
+    } else if let (Kind::Violation, Some(Subject::Process(name))) = (finding.kind, &finding.subject)
+        && let Some(store) = name.strip_prefix("store-").and_then(|id| id.parse().ok())
+    {
+        it.evidence = Evidence::Store(store);
     }
     it
 }

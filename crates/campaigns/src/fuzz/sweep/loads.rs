@@ -380,7 +380,7 @@ pub const STALE_READS: Load = Load {
 pub const COLLECTED: Load =
     Load { gc: true, regions: 4, keys: 150, options: &[RangeDeletes], ..ROWS };
 
-/// Just enough writes that a follower needs a snapshot after each of its outages.
+/// A light load, which leaves the CPU to compactions and snapshots.
 pub const SLOWLY_COLLECTED: Load =
     Load { gc: true, keys: 20, regions: 1, rate: Some(8), read_paths: &[], ..BACKED_UP };
 

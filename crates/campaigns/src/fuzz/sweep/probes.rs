@@ -153,8 +153,15 @@ const BOTH_KINDS_OF_GC: Setup = Setup {
 
 /// Each store collects garbage in its compactions, and takes seconds to write what it has decided.
 const SLOW_GC: Setup = Setup {
-    stress: &["gc-threshold", "log-compaction"],
-    settings: &["gc.max-write-bytes-per-sec=128B"],
+    stress: &["gc-threshold"],
+    settings: &[
+        "gc.max-write-bytes-per-sec=128B",
+        // Even under a light load, a follower needs a snapshot after a short outage.
+        "raftstore.raft-log-gc-count-limit=8",
+        "raftstore.raft-log-gc-threshold=4",
+        "raftstore.raft-log-gc-tick-interval=100ms",
+        "raftstore.merge-max-log-gap=7",
+    ],
     ..SMALL
 };
 

@@ -81,7 +81,7 @@ impl LogBackupCheck {
             if never == 0 { "all arrived later".into() } else { format!("{never} never arrived") },
         );
         let finding = violation("gap in the log backup", sentence)
-            .about(Some(Subject::Region(passed_by.checkpoint.region)))
+            .about(Some(Subject::Process(format!("store-{}", passed_by.checkpoint.store))))
             .at(Some(passed_by.at_ns))
             .shown_by(gaps.iter().take(EVIDENCE_MAX).map(|gap| self.described(gap)).collect());
         Finding { cause: cause.map(str::to_owned), ..finding }
