@@ -15,6 +15,7 @@ mod files;
 mod generate;
 mod history_file;
 mod imports;
+mod random_shapes;
 mod scaling;
 mod shapes;
 mod table;
@@ -122,6 +123,8 @@ enum Command {
         #[arg(long, value_enum, value_name = "VALIDITY", requires = "shapes")]
         write: Option<shapes::Validity>,
     },
+    /// Every command that reads a history, on random shapes and on ten times their size
+    RandomShapes(random_shapes::Args),
     /// Checking invalid histories with and without explanations; fails if they cost too much
     Explaining {
         /// Histories to measure instead of generated ones; a run is measured with ten times its logs too
@@ -173,6 +176,10 @@ fn main() -> Result<(), AnyError> {
         }
         Command::Commands { operations, shapes, write: Some(validity), .. } => {
             shapes::write(Path::new("-"), shapes[0], validity, operations)
+        }
+        Command::RandomShapes(args) if args.write => random_shapes::write_first(&args),
+        Command::RandomShapes(args) => {
+            random_shapes::print(&program_or_sibling(args.program.clone())?, &args)
         }
         Command::Explaining { files, operations, repetitions } => {
             explaining::print(&files, operations, repetitions)

@@ -75,8 +75,8 @@ struct Settling {
     held_min: usize,
     /// The number of calls that are held now.
     held: usize,
-    /// The number of held calls at which the next round is due: twice the number that the last
-    /// round left, so that rounds cost no more than calls.
+    /// The number of held calls at which the next round is due. A round looks at all calls and keys
+    /// that the last one left, so it waits for as many new calls.
     held_next: usize,
     /// The number of held steps of transactions at which their next round is due.
     steps_next: usize,
@@ -304,14 +304,16 @@ impl Collector {
         if are_steps_due {
             let late = TRANSACTION_LATE_NS.max(2 * settling.late);
             transactions.settle(quiet.saturating_sub(late));
-            settling.steps_next = settling.held_min.max(2 * transactions.held());
+            settling.steps_next =
+                settling.held_min.max(2 * transactions.held() + transactions.key_count());
         }
         if are_calls_due {
             let calls_min = CALLS_MIN.min(settling.held_min);
             let late = if self.history.lacks_times { 1 } else { RECORDED_LATE_NS };
             let quiet = quiet.saturating_sub(late);
             settling.held = self.history.settle(quiet, calls_min);
-            settling.held_next = settling.held_min.max(2 * settling.held);
+            settling.held_next =
+                settling.held_min.max(2 * settling.held + self.history.key_count());
         }
     }
 

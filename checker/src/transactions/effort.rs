@@ -24,6 +24,10 @@ impl Effort {
     /// The transactions that one budget is for. A longer history gets more in proportion.
     const TRANSACTIONS: usize = 100_000;
 
+    /// The edges for a search that only names an anomaly: a fixed number, and some for each step.
+    const NAMING_MIN: u64 = 1 << 20;
+    const NAMING_PER_STEP: u64 = 128;
+
     /// For a whole history.
     pub(super) fn whole(recorded: &Recorded, options: &Options) -> Self {
         let budgets = (recorded.all.len() / Self::TRANSACTIONS).max(1) as u64;
@@ -39,6 +43,15 @@ impl Effort {
 
     pub(super) fn is_spent(&self) -> bool {
         self.left.get() == 0
+    }
+
+    /// Lends a share that grows with the history to searches that cannot change its verdict.
+    pub(super) fn for_naming<T>(&self, recorded: &Recorded, search: impl FnOnce(&Self) -> T) -> T {
+        let share = Self::NAMING_MIN + Self::NAMING_PER_STEP * recorded.acts.len() as u64;
+        let effort = Self { each: self.each.min(share), left: self.left.clone() };
+        let answer = search(&effort);
+        self.left.set(effort.left.get());
+        answer
     }
 
     /// Lets a search follow edges, and counts them.

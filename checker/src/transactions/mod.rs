@@ -5,12 +5,16 @@
 //!
 //! 1. [`versions`]: what each read saw, after [lowering](versions::lowering) all steps to reads and writes.
 //!    Values that nobody wrote, writes that failed, and lists
-//!    that contradict each other are wrong whatever the order is. Without timestamps, [`sources`]
-//!    and [`serial`] deal with values that were written more than once.
+//!    that contradict each other are wrong whatever the order is. If timestamps are missing,
+//!    [`sources`] and [`serial`] deal with values that were written more than once.
 //! 2. [`timestamps`]: where they are known they name the only order, and it is looked at once.
 //!    `placement` fits the transactions without one into it.
 //! 3. [`order`]: where they are missing, or explain something wrongly, any order will do. If the
 //!    answers have one, but not that of the timestamps, these are wrong, and the verdict says so.
+//! 4. [`versions::omitted`]: an order counts only if it also explains the reads of absence that
+//!    lowering left out. Otherwise those are added, and all of this is repeated.
+//!
+//! If that decides nothing, the history gets the verdict that it has without its timestamps.
 //!
 //! A transaction of unknown outcome committed if somebody saw a write of it. Nothing is demanded of
 //! a transaction that failed, but that nobody sees it.
@@ -28,6 +32,7 @@ mod part;
 mod precedence;
 mod prove;
 mod recorded;
+mod schedule;
 mod serial;
 mod settle;
 mod skew;

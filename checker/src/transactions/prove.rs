@@ -8,13 +8,15 @@ use serde::Serialize;
 
 use super::part::Part;
 use super::recorded::{Fate, Recorded, Txn};
+use super::schedule::{NOWHERE, Schedule};
 use super::versions::Versions;
+use super::versions::omitted::{Refinement, Round};
 use super::{
     anomaly::Clock,
     effort::Effort,
     find,
-    order::{self, Demands, Order},
-    precedence, sources, timestamps,
+    order::{self, Demands, Order, Searches},
+    serial, sources, timestamps,
     versions::accesses::Wrote,
 };
 use crate::options::Options;
@@ -49,71 +51,94 @@ pub(crate) fn prove(
     options: &Options,
 ) -> TransactionsProof {
     let proof = match verdict.validity {
-        Validity::Valid => order_of_all(recorded, verdict, options),
-        Validity::Invalid => {
-            none_of_some(recorded, verdict, options).or_else(|| unexplained_read(recorded, options))
-        }
+        // The verifier would compare the order with the timestamps.
+        Validity::Valid if verdict.timestamps == Timestamps::Unused => None,
+        Validity::Valid => order_of_all(recorded, options),
+        Validity::Invalid => refutation(recorded, verdict, options),
         Validity::Unknown => None,
     };
     proof.unwrap_or(TransactionsProof::Unproved(verdict.validity))
 }
 
-fn order_of_all(
+fn order_of_all(recorded: &Recorded, options: &Options) -> Option<TransactionsProof> {
+    let mut refinement = Refinement::default();
+    let schedule = loop {
+        let mut versions = sources::versions(recorded, &refinement.added, options.real_time);
+        let schedule = schedule(recorded, &versions, options)?;
+        versions.commit(&schedule);
+        match refinement.check((recorded, &versions), &schedule, options.real_time) {
+            Round::Confirmed => break schedule,
+            Round::Again => {}
+            Round::Exhausted => return None,
+        }
+    };
+    let mut moments = Vec::new();
+    for (txn, (start, commit)) in
+        recorded.all.iter().zip(schedule.starts.into_iter().zip(schedule.commits))
+    {
+        if commit != NOWHERE {
+            // Nobody knows what one of unknown outcome saw. It may have locked that, so it starts late.
+            let start = if txn.fate == Fate::Committed { start } else { commit };
+            moments.extend([(start, txn.event), (commit, txn.event)]);
+        }
+    }
+    moments.sort_unstable();
+    let events = moments.into_iter().map(|(_, event)| event).collect();
+    Some(if options.real_time {
+        TransactionsProof::Order(events)
+    } else {
+        TransactionsProof::OrderWithoutRealTime(events)
+    })
+}
+
+/// An order of the selected reads, without ties.
+fn schedule(recorded: &Recorded, versions: &Versions, options: &Options) -> Option<Schedule> {
+    let timestamps = !recorded.lacks_timestamps();
+    if versions.unjudged > 0 {
+        return serial::run(recorded, &versions.accesses.lowering).ok().filter(|_| !timestamps);
+    }
+    if timestamps
+        && timestamps::needs_placement(recorded, versions)
+        && let Some(Ok(schedule)) = timestamps::place(recorded, versions, options.real_time)
+    {
+        return Some(schedule);
+    }
+    let demands = Demands { timestamps, ..Demands::of(options) };
+    let searches = Searches { recorded, versions, options };
+    match searches.of_all_reads(demands, &Effort::whole(recorded, options)) {
+        Order::Found(next) => order::schedule(recorded, versions, demands, &next),
+        Order::Scheduled(schedule) => Some(schedule),
+        _ => None,
+    }
+}
+
+fn refutation(
     recorded: &Recorded,
     verdict: &TransactionsVerdict,
     options: &Options,
 ) -> Option<TransactionsProof> {
-    let effort = Effort::whole(recorded, options);
-    let (versions, _) = sources::versions(recorded, options, &effort);
-    let proof = if verdict.real_time {
-        TransactionsProof::Order
-    } else {
-        TransactionsProof::OrderWithoutRealTime
+    let refutation = |versions: &Versions| {
+        none_of_some((recorded, versions), verdict, options)
+            .or_else(|| unexplained_read(recorded, versions, options))
     };
-    if timestamps::needs_placement(recorded, &versions)
-        && let Some(Ok(order)) = timestamps::place(recorded, &versions, verdict.real_time)
-    {
-        return Some(proof(
-            order.iter().map(|(_, txn, _)| recorded.all[*txn as usize].event).collect(),
-        ));
+    let versions = Versions::of(recorded, &[]);
+    let proof = refutation(&versions);
+    if proof.is_some() || !versions.accesses.lowering.is_abridged() {
+        return proof;
     }
-    let committed: Vec<u32> =
-        (0..).zip(&versions.is_committed).filter(|(_, it)| **it).map(|(txn, _)| txn).collect();
-    // Where several transactions may have written what was seen, only timestamps tell them apart.
-    let timestamps = verdict.timestamps == Timestamps::Right;
-    let has_timestamps = |txn: &u32| recorded.all[*txn as usize].fate == Fate::Committed;
-    let mut commits: Vec<u64> =
-        committed.iter().filter_map(|txn| recorded.all[*txn as usize].commit_ts).collect();
-    commits.sort_unstable();
-    let are_ordered = || commits.is_sorted_by(|a, b| a < b) && committed.iter().all(has_timestamps);
-    if versions.unsure > 0 && !(timestamps && are_ordered()) {
-        return None;
-    }
-    let demands = Demands { timestamps, ..Demands::of(options) };
-    let Order::Found(next) = order::search(recorded, &versions, demands, options, &effort) else {
-        return None;
-    };
-    let places = order::places(recorded, &versions, demands, &next)?;
-    let moments = committed.into_iter().flat_map(|txn| {
-        let Txn { fate, event, .. } = recorded.all[txn as usize];
-        // Nobody knows what one of unknown outcome saw. It may have locked that, so it starts late.
-        let is_known = fate == Fate::Committed;
-        let start = if is_known { precedence::start(txn) } else { precedence::commit(txn) };
-        [start, precedence::commit(txn)].map(|moment| (places[moment as usize], event))
-    });
-    let mut moments: Vec<(u32, u64)> = moments.collect();
-    moments.sort_unstable();
-    Some(proof(moments.into_iter().map(|(_, event)| event).collect()))
+    // The verdict may rest on reads of absence that were added later.
+    drop(versions);
+    let found = find::find(recorded, options, &Effort::whole(recorded, options));
+    refutation(&Versions::with_sources(recorded, found.versions.accesses, &[]))
 }
 
 /// The smallest counterexample that is wrong even without every read of what the other
 /// transactions may have written: the verifier believes no such read.
 fn none_of_some(
-    recorded: &Recorded,
+    (recorded, versions): (&Recorded, &Versions),
     verdict: &TransactionsVerdict,
     options: &Options,
 ) -> Option<TransactionsProof> {
-    let versions = Versions::of(recorded, options.real_time);
     if versions.accesses.wrote.contains(&Wrote::Many) {
         return None;
     }
@@ -124,8 +149,9 @@ fn none_of_some(
     for events in shown {
         let txns = (0..).zip(&recorded.all).filter(|(_, txn)| events.contains(&txn.event));
         let part =
-            Part::of(recorded, &versions, None, &txns.map(|(txn, _)| txn).collect()).recorded();
-        let found = find::find(&part, options, &Effort::whole(&part, options));
+            Part::of(recorded, versions, None, &txns.map(|(txn, _)| txn).collect()).recorded();
+        let effort = Effort::whole(&part, options);
+        let found = find::find(&part, options, &effort);
         if found.anomalies.iter().any(|it| it.kind != AnomalyKind::Timestamps) {
             return Some(TransactionsProof::NoOrder(events.clone()));
         }
@@ -135,7 +161,12 @@ fn none_of_some(
             let has_both = txn.start_ts.is_some() && (txn.commit_ts.is_some() || !writes);
             txn.fate == Fate::Committed && has_both && txn.stale_ms.is_none()
         };
-        if !found.anomalies.is_empty() && (0..).zip(&part.all).all(has_moments) {
+        let is_refuted = || {
+            let searches = Searches { recorded: &part, versions: &found.versions, options };
+            let demands = Demands { timestamps: true, ..Demands::of(options) };
+            searches.of_all_reads(demands, &effort).is_refuted()
+        };
+        if !found.anomalies.is_empty() && ((0..).zip(&part.all).all(has_moments) || is_refuted()) {
             by_timestamps.get_or_insert(events);
         }
     }
@@ -144,9 +175,12 @@ fn none_of_some(
 
 /// A read that differs from the access to its key before it, although no transaction of the whole
 /// history can have written its value in between.
-fn unexplained_read(recorded: &Recorded, options: &Options) -> Option<TransactionsProof> {
-    let versions = Versions::of(recorded, options.real_time);
-    let violations = timestamps::place(recorded, &versions, options.real_time)?.err()?;
+fn unexplained_read(
+    recorded: &Recorded,
+    versions: &Versions,
+    options: &Options,
+) -> Option<TransactionsProof> {
+    let violations = timestamps::place(recorded, versions, options.real_time)?.err()?;
     // Otherwise the order of a key's accesses may be open.
     let is_read = |clock| matches!(clock, Some(Clock::Read | Clock::Changed));
     let violation = violations.first().filter(|_| violations.iter().all(|it| is_read(it.clock)))?;

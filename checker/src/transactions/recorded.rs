@@ -371,6 +371,22 @@ impl Recorded {
         self.all.is_empty()
     }
 
+    /// The same history without its timestamps.
+    pub(super) fn without_timestamps(&self) -> Self {
+        let mut bare = self.clone();
+        for txn in &mut bare.all {
+            (txn.start_ts, txn.commit_ts) = (None, None);
+        }
+        bare
+    }
+
+    /// The start timestamps that several transactions have, ascending.
+    pub(super) fn shared_starts(&self) -> Vec<u64> {
+        let mut starts: Vec<u64> = self.all.iter().filter_map(|txn| txn.start_ts).collect();
+        starts.sort_unstable();
+        starts.chunk_by(u64::eq).filter_map(|same| same.get(1).copied()).collect()
+    }
+
     /// Returns true if no committed transaction has a timestamp.
     pub(super) fn lacks_timestamps(&self) -> bool {
         let mut committed = self.all.iter().filter(|txn| txn.fate == Fate::Committed);

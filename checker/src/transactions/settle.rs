@@ -34,6 +34,7 @@ use histories::Committed;
 use super::part::Part;
 use super::recorded::{Act, Fate, Recorded, Settled, Txn, What};
 use super::versions::Versions;
+use super::versions::omitted::{Refinement, Round};
 use super::{
     moment::{Moment, TS_MAX},
     skew,
@@ -62,6 +63,10 @@ impl Recorded {
     /// The memory that is held, in steps. Four elements of lists take as much as one.
     pub(crate) fn held(&self) -> usize {
         self.acts.len() + self.lists.len() / 4 + self.scans.len() * SCAN_STEPS
+    }
+
+    pub(crate) fn key_count(&self) -> usize {
+        self.key_count as usize
     }
 
     /// Returns true if a transaction that comes now is to be held. If it comes later than the cut
@@ -162,7 +167,7 @@ impl Recorded {
     /// The order of what is held, if it is right beyond doubt: in real time, which implies the
     /// order of each session.
     fn right(&self) -> Option<(Versions, Right)> {
-        let versions = Versions::of(self, true);
+        let versions = Versions::of(self, &[]);
         let accesses = &versions.accesses;
         let is_twice = |value: &u32| accesses.wrote[*value as usize] == Wrote::Many;
         // The reads that would be without meaning may be forgotten.
@@ -171,10 +176,9 @@ impl Recorded {
         if is_unclear || !versions.anomalies.is_empty() {
             return None;
         }
-        match timestamps::judge(self, &versions, true) {
-            Judged::Right(right) => Some((versions, right)),
-            _ => None,
-        }
+        let Judged::Right(right) = timestamps::judge(self, &versions, true) else { return None };
+        let round = Refinement::default().check((self, &versions), &right.schedule, true);
+        (round == Round::Confirmed).then_some((versions, right))
     }
 
     /// A write skew among transactions that are held whole.
@@ -208,7 +212,8 @@ impl Recorded {
             };
             if is_kept {
                 first_ts = first_ts.min(txn.start_ts.unwrap_or(cut_ts));
-                let moment = if txn.fate == Fate::Unknown { right.commits[number] } else { 0 };
+                let moment =
+                    if txn.fate == Fate::Unknown { right.schedule.commits[number] } else { 0 };
                 for write in versions.accesses.writes_of(number as u32).filter(|_| moment > 0) {
                     let earliest = &mut open[versions.accesses.writes[write as usize].key as usize];
                     *earliest = moment.min(*earliest);
@@ -223,7 +228,7 @@ impl Recorded {
             let mut newest = None;
             let mut version = right.next[versions.first(key) as usize];
             while let Some(writer) = versions.writer(version) {
-                let moment = right.commits[writer as usize];
+                let moment = right.schedule.commits[writer as usize];
                 if moment >= cut {
                     break;
                 }

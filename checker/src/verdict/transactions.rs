@@ -104,7 +104,7 @@ pub enum Timestamps {
     /// The answers have an order, but not theirs.
     #[serde(rename = "wrong")]
     Violated,
-    /// They were not needed to find what is wrong.
+    /// The verdict is that of the history without them: it is wrong anyway, or they left it undecided.
     Unused,
 }
 

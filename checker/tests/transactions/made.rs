@@ -105,6 +105,8 @@ pub struct Kind {
     /// Scans, inserts, assertions, deletes, locks and reads at the maximum timestamp, and more
     /// unknown outcomes.
     pub has_all_steps: bool,
+    /// Some timestamps are [removed](History::with_fewer_timestamps) at the end.
+    pub has_partial_timestamps: bool,
 }
 
 pub const KEYS: usize = 3;
@@ -131,7 +133,9 @@ pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
     let lists = !kind.is_repetitive && !kind.has_all_steps && random.random_bool(0.5);
     let keys = random.random_range(1..=KEYS);
     let count = random.random_range(1..=if kind.is_long { 20 } else { 5 });
-    let clocks = if kind.is_long || kind.has_all_steps {
+    let clocks = if kind.has_partial_timestamps {
+        2
+    } else if kind.is_long || kind.has_all_steps {
         random.random_range(1..6)
     } else {
         random.random_range(0..3)
@@ -205,7 +209,8 @@ pub fn draw(random: &mut ChaCha8Rng, kind: Kind) -> History {
     for _ in 0..[0, 0, 1, 2, 4, 8][random.random_range(0..6_usize)] {
         change(random, &mut all, next, lists);
     }
-    History { all, lists }
+    let history = History { all, lists };
+    if kind.has_partial_timestamps { history.with_fewer_timestamps(random) } else { history }
 }
 
 /// The state of each key, and the time of its last commit.
@@ -359,6 +364,38 @@ impl std::fmt::Display for History {
 }
 
 impl History {
+    /// Removes the timestamps of one kind of transaction, those of one kind, or random ones.
+    pub fn with_fewer_timestamps(&self, random: &mut ChaCha8Rng) -> Self {
+        let pattern = random.random_range(0..7);
+        self.without(|made| {
+            let writes = (0..KEYS).any(|key| made.writes(key));
+            match pattern {
+                0 => [writes; 2],
+                1 => [!writes; 2],
+                2 => [true, false],
+                3 => [false, true],
+                4 => [random.random(); 2],
+                5 => [(); 2].map(|()| random.random()),
+                _ => [(); 2].map(|()| random.random_ratio(1, 5)),
+            }
+        })
+    }
+
+    pub fn without_timestamps(&self) -> Self {
+        self.without(|_| [true; 2])
+    }
+
+    /// `removes` says for each transaction whether its start and its commit lose their timestamps.
+    fn without(&self, mut removes: impl FnMut(&Made) -> [bool; 2]) -> Self {
+        let mut history = self.clone();
+        for made in &mut history.all {
+            let [start, commit] = removes(made);
+            made.start_ts.take_if(|_| start);
+            made.commit_ts.take_if(|_| commit);
+        }
+        history
+    }
+
     /// The history as events.
     pub fn events(&self) -> Vec<Event> {
         let mut events = Vec::new();

@@ -6,6 +6,7 @@
 mod gaps;
 mod made;
 mod oracle;
+mod partial;
 mod ranges;
 mod settled;
 
@@ -13,7 +14,7 @@ use checker::{
     Collector, Options, ProofLine, TransactionsProof, TransactionsVerdict, Validity, check, prove,
 };
 use histories::{Event, What};
-use made::{Fate, History, Kind, Made};
+use made::{History, Kind};
 use oracle::{Demands, has_an_order};
 use rand::{SeedableRng, seq::SliceRandom};
 use rand_chacha::ChaCha8Rng;
@@ -42,39 +43,28 @@ fn expected(history: &History, real_time: bool) -> bool {
     has_an_order(history, Demands { real_time, timestamps: true, keeps_ties: false })
 }
 
-/// Returns true if a verdict on a history with deletes or repeated values is right, or unknown.
+/// Returns true if a verdict on a history with deletes or repeated values is right.
 fn agrees(history: &History, real_time: bool, validity: Validity) -> bool {
     match validity {
         Validity::Valid => expected(history, real_time),
         Validity::Invalid => {
             !has_an_order(history, Demands { real_time, timestamps: true, keeps_ties: true })
         }
-        Validity::Unknown => true,
+        Validity::Unknown => false,
     }
 }
 
 #[test]
 fn scans_inserts_locks_and_latest_reads_are_checked_as_the_oracle_checks_them() {
-    let (mut valid, mut unknown, count) = (0, 0, histories() / 2);
+    let (mut valid, count) = (0, histories() / 2);
     for seed in 0..count {
         let kind = Kind { has_all_steps: true, has_stale_reads: seed % 5 == 0, ..Kind::default() };
         let (history, real_time) = drawn(seed, kind);
         let said = judged(history.events(), real_time);
         assert!(agrees(&history, real_time, said.validity), "seed {seed}: {history}\n{said:#?}");
-        let has_timestamps = |made: &Made| {
-            let holds = made.steps.iter().any(|(_, act, _)| act.holds());
-            made.fate != Fate::Committed
-                || made.is_latest
-                || made.start_ts.is_some() && (!holds || made.commit_ts.is_some())
-        };
         valid += u64::from(said.validity == Validity::Valid);
-        let has_any = |made: &Made| made.fate == Fate::Committed && made.start_ts.is_some();
-        let is_timed = history.all.iter().all(has_timestamps) && history.all.iter().any(has_any);
-        unknown += u64::from(said.validity == Validity::Unknown && is_timed);
     }
     assert!((count / 5..count * 9 / 10).contains(&valid), "{valid} are valid");
-    // What is left has a lock and a write at one timestamp.
-    assert!(unknown < count / 100, "{unknown} are undecided despite their timestamps");
 }
 
 #[test]
@@ -107,18 +97,14 @@ fn stale_reads_are_judged_as_the_oracle_judges_them() {
 }
 
 #[test]
-fn removals_and_repeated_values_are_judged_right_or_not_at_all() {
-    let mut decided = 0;
+fn removals_and_repeated_values_are_judged_as_the_oracle_judges_them() {
     // The last ones: one locks a key that it found absent, and another one writes it meanwhile; one
     // locks a key at the very time at which another one commits it.
     for seed in (0..histories() / 4).chain([103_437, 725_465]) {
         let (history, real_time) = drawn(seed, Kind { is_repetitive: true, ..Kind::default() });
         let said = judged(history.events(), real_time);
-        let is_unknown = said.validity == Validity::Unknown;
         assert!(agrees(&history, real_time, said.validity), "seed {seed}: {history}\n{said:#?}");
-        decided += u64::from(!is_unknown);
     }
-    assert!(decided > histories() / 8, "{decided} are decided");
 }
 
 #[test]
@@ -176,7 +162,7 @@ fn proofs_hold_and_nothing_proves_the_opposite() {
     for seed in (0..all).chain([51_638, 105_607, 106_624, 114_058, 328_182, 554_150]) {
         let (is_repetitive, has_stale_reads) = (seed % 3 == 1, seed % 3 == 2);
         let has_all_steps = seed < all && seed % 5 < 2;
-        let kind = Kind { is_repetitive, has_stale_reads, has_all_steps, is_long: false };
+        let kind = Kind { is_repetitive, has_stale_reads, has_all_steps, ..Kind::default() };
         let (history, real_time) = drawn(seed, kind);
         let mut collector = Collector::new();
         for event in history.events() {

@@ -12,7 +12,7 @@ use super::made::{Act, Fate, History, KEYS, Made, State, after, scanned};
 pub struct Demands {
     pub real_time: bool,
     pub timestamps: bool,
-    /// No transaction of unknown outcome commits between two starts, or two commits, of one
+    /// No write without a timestamp commits between two starts, or two commits, of one
     /// timestamp. A store cannot do that, but the checker does not always notice it.
     pub keeps_ties: bool,
 }
@@ -163,7 +163,8 @@ fn step(history: &History, demands: Demands, moment: &Moment, txn: usize) -> Opt
             return None;
         }
     }
-    if demands.keeps_ties && !is_start && made.fate == Fate::Unknown {
+    let is_untimed = made.commit_ts.is_none() && (0..KEYS).any(|key| made.writes(key));
+    if demands.keeps_ties && !is_start && (made.fate == Fate::Unknown || is_untimed) {
         let moments = |is_past: bool| {
             others().flat_map(move |(other, phase)| {
                 let start = other.start_ts.filter(|_| (*phase != Phase::Waits) == is_past);

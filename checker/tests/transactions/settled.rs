@@ -41,7 +41,13 @@ fn a_verdict_on_what_is_left_is_that_on_the_whole_history() {
     for seed in (0..count).chain([126_263]) {
         let (is_repetitive, has_stale_reads) = (seed % 3 == 1, seed % 5 == 2);
         let has_all_steps = seed % 7 == 3;
-        let kind = Kind { is_repetitive, has_stale_reads, is_long: true, has_all_steps };
+        let kind = Kind {
+            is_repetitive,
+            has_stale_reads,
+            is_long: true,
+            has_all_steps,
+            ..Kind::default()
+        };
         let (history, real_time) = drawn(seed, kind);
         let events = events(&history);
         let (whole, _, all) = judged(Collector::new(), events.clone(), real_time);

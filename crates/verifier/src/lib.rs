@@ -190,7 +190,9 @@ fn of_transactions(all: Transactions, proof: &TransactionsProof) -> Result<Kind,
         TransactionsProof::OrderWithoutRealTime(order) => {
             all.walk(order, false).map(|()| Kind::Valid)
         }
-        TransactionsProof::NoOrder(some) => all.only(some).has_no_order().map(|()| Kind::Invalid),
+        TransactionsProof::NoOrder(some) => {
+            all.only(some).has_no_order(false).map(|()| Kind::Invalid)
+        }
         TransactionsProof::NotInTimestampOrder(some) => {
             all.only(some).are_not_in_timestamp_order().map(|()| Kind::Invalid)
         }

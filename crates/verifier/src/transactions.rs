@@ -7,12 +7,13 @@
 //! pessimistic one locks what it writes, so others may have written that after its start; what it
 //! read with a lock is the state at its commit. Real time: a transaction sees what had been
 //! acknowledged before it was invoked, unless it reads the past. A read at the maximum timestamp is
-//! ordered in real time only with the accesses to its own key ([`keys`]).
+//! ordered in real time only with the accesses to its own key ([`keys`], [`latest`]).
 //!
 //! Some transactions without an order prove that all have none ([`Transactions::only`]): take away
 //! the others' writes and whoever may have seen them, and an order of all would be one of these.
 
 mod keys;
+mod latest;
 mod steps;
 mod unexplained;
 
@@ -154,7 +155,10 @@ impl Transactions {
             Some((event, _)) => {
                 Err(format!("the transaction of event {event} is missing from the order"))
             }
-            None if real_time => self.are_linearizable_by_key(order),
+            None if real_time => {
+                self.are_linearizable_by_key(order)?;
+                self.order_gaps_with_latest_reads(order)
+            }
             None => Ok(()),
         }
     }
@@ -217,8 +221,9 @@ impl Transactions {
         Self(taken.collect())
     }
 
-    /// Checks that no order of these transactions explains their answers, by trying all.
-    pub(crate) fn has_no_order(&self) -> Result<(), String> {
+    /// Checks that no order of these transactions explains their answers, by trying all; with
+    /// `by_timestamps`, all that agree with the timestamps that there are.
+    pub(crate) fn has_no_order(&self, by_timestamps: bool) -> Result<(), String> {
         const TRANSACTIONS_MAX: usize = 32;
         const STATES_MAX: usize = 1_000_000;
         if self.share_snapshots().is_err() {
@@ -249,7 +254,12 @@ impl Transactions {
             let first_return = waits.filter_map(|at| all[at].returned).min();
             for (at, txn) in all.iter().enumerate().filter(|(at, _)| !is_in(done, *at)) {
                 let waits_for = |(other, it): (usize, &&Txn)| {
-                    let follows = |at_commit| txn.follows(is_in(begun, at), it, at_commit);
+                    let follows = |at_commit| {
+                        let timestamps =
+                            it.timestamp(at_commit).zip(txn.timestamp(is_in(begun, at)));
+                        txn.follows(is_in(begun, at), it, at_commit)
+                            || by_timestamps && timestamps.is_some_and(|(other, own)| other < own)
+                    };
                     !is_in(begun, other) && follows(false) || !is_in(done, other) && follows(true)
                 };
                 if all.iter().enumerate().any(waits_for) {
@@ -286,7 +296,7 @@ impl Transactions {
         for (event, txn) in &self.0 {
             let writes = txn.writes().next().is_some();
             let start = txn.start_ts.filter(|_| txn.commit_ts.is_some() || !writes);
-            let start = start.ok_or_else(|| format!("event {event} has no timestamps"))?;
+            let Some(start) = start else { return self.has_no_order(true) };
             // A transaction that wrote nothing has no commit of its own.
             let commit = txn.commit_ts.map_or((start, true), |ts| (ts, false));
             moments.extend([((start, true), event), (commit, event)]);
@@ -304,6 +314,11 @@ impl Transactions {
 }
 
 impl Txn {
+    /// The timestamp of its start or commit. At one timestamp, commits come before starts.
+    fn timestamp(&self, at_commit: bool) -> Option<(u64, bool)> {
+        Some((if at_commit { self.commit_ts? } else { self.start_ts? }, !at_commit))
+    }
+
     fn writes(&self) -> impl Iterator<Item = &Key> {
         self.steps.iter().filter(|(step, _)| step.is_write()).map(|(step, _)| step.key())
     }

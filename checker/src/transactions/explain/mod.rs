@@ -79,7 +79,18 @@ pub(super) fn explained_by(
             .find(|it| is_anomalous(it, false))
         {
             Some(part) => part,
-            None => return reported.is_empty().then(|| unexplained(&named, anomaly.kind)),
+            None => {
+                // A part may have all timestamps although the history lacks some, and so be wrong
+                // in another way.
+                let kind = look(&named.recorded(), effort).1.iter().map(|it| it.kind).min();
+                let Some(kind) = kind.filter(|kind| *kind > anomaly.kind && !effort.is_spent())
+                else {
+                    return reported.is_empty().then(|| unexplained(&named, anomaly.kind));
+                };
+                let anomaly = Anomaly { kind, ..anomaly.clone() };
+                let whole = (recorded, versions, deletes);
+                return explained_by(whole, &anomaly, (look, effort), reported);
+            }
         },
     };
     let is_minimal = part.minimize(|part| is_anomalous(part, false)) && !effort.is_spent();

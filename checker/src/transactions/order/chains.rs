@@ -144,7 +144,7 @@ fn commit_estimates(recorded: &Recorded, graph: &Graph, sorted: &[u32]) -> Vec<u
 }
 
 /// The transactions of some nodes and chains, with those that show what they read and replaced.
-fn involved(
+pub(crate) fn involved(
     (recorded, versions): (&Recorded, &Versions),
     nodes: &[u32],
     firsts: &[Version],

@@ -22,12 +22,14 @@
 //!
 //! The last edges but one need the order of a key's versions. [Links](super::versions) make chains;
 //! the chain of the first version comes first. If more chains are left, which are writes that
-//! nobody read before writing, [their order](chains) is searched for.
+//! nobody read before writing, [their order](chains) is searched for. Reads whose version is not
+//! known have no such edges, and need [another search](repair).
 
 mod blind_writes;
 pub(super) mod chains;
 pub(super) mod circle;
 pub(super) mod graph;
+mod repair;
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,15 +38,17 @@ use crate::call::NEVER;
 use crate::options::Options;
 
 use super::recorded::{Fate, Recorded};
+use super::schedule::Schedule;
 use super::versions::Versions;
 use super::{
     effort::{Effort, WHOLE_MAX},
     precedence::{NONE, Version, Why, commit, start},
-    versions::lowering::Via,
+    versions::{accesses::Kind, lowering::Via},
 };
 use chains::Ordered;
 use circle::involved;
 use graph::{Circle, Edge, Graph};
+use repair::Repaired;
 
 /// The most circles that are returned.
 const CIRCLES_MAX: usize = 16;
@@ -82,6 +86,8 @@ impl Demands {
 pub(super) enum Order {
     /// There is one in which each version is followed by this one.
     Found(Vec<Version>),
+    /// This one also explains the reads whose version is not known.
+    Scheduled(Schedule),
     /// There is none, for these circles.
     Forbidden(Vec<Circle<Why>>),
     /// There is none: whichever way the unread writes of a key are ordered, some of these
@@ -93,9 +99,19 @@ pub(super) enum Order {
     OutOfMemory,
 }
 
-/// Looks for an order. `budget` is the number of edges that may be followed; what is left of it
+impl Order {
+    pub(super) fn is_found(&self) -> bool {
+        matches!(self, Self::Found(_) | Self::Scheduled(_))
+    }
+
+    pub(super) fn is_refuted(&self) -> bool {
+        matches!(self, Self::Forbidden(_) | Self::None(..))
+    }
+}
+
+/// Looks for an order of the reads whose version is known. `budget` is the number of edges that may be followed; what is left of it
 /// stays there. The search may remember its choices in `bytes_max`.
-pub(super) fn find(
+fn find(
     recorded: &Recorded,
     versions: &Versions,
     demands: Demands,
@@ -120,14 +136,58 @@ pub(super) fn find(
     }
 }
 
-/// The place of each moment in an order of versions that was [found](find).
-pub(super) fn places(
+/// Looks for an order of all reads, with a budget as for [`find`].
+fn find_for_all_reads(
+    recorded: &Recorded,
+    versions: &Versions,
+    demands: Demands,
+    budget: (&Cell<u64>, u64),
+) -> Order {
+    let mut search = Search::empty(recorded, versions, budget.0);
+    search.includes_unknown = true;
+    search.add_fixed(Demands { real_time: false, ..demands });
+    if demands.real_time {
+        search.latest_reads();
+    }
+    search.unread_appends();
+    search.fixed = search.edges.len();
+    let graph = search.graph(&versions.next);
+    let sorted = match graph.sorted() {
+        Ok(sorted) => sorted,
+        Err(left) => return Order::Forbidden(search.circles(&graph, &left, &search.hint())),
+    };
+    drop(search);
+    match repair::search((recorded, versions), (graph, sorted), demands.real_time, budget) {
+        Repaired::Order(schedule) => Order::Scheduled(schedule),
+        Repaired::Refuted(nodes) => {
+            let mut txns = chains::involved((recorded, versions), &nodes, &[]);
+            for txn in nodes.iter().map(|node| node / 2) {
+                let sources = versions.possible.range((txn, 0)..(txn + 1, 0));
+                txns.extend(sources.flat_map(|(_, writers)| writers));
+            }
+            Order::None(txns, None)
+        }
+        Repaired::OutOfSteps => Order::OutOfSteps,
+        Repaired::OutOfMemory => Order::OutOfMemory,
+    }
+}
+
+/// The starts and commits in an order of versions that was [found](find). It respects real time if
+/// it can.
+pub(super) fn schedule(
     recorded: &Recorded,
     versions: &Versions,
     demands: Demands,
     next: &[Version],
-) -> Option<Vec<u32>> {
-    Search::new(recorded, versions, demands, &Cell::new(0)).graph(next).order(|_| 0).ok()
+) -> Option<Schedule> {
+    let places = |demands| {
+        Search::new(recorded, versions, demands, &Cell::new(0)).graph(next).order(|_| 0).ok()
+    };
+    let places = places(Demands { real_time: true, ..demands }).or_else(|| places(demands))?;
+    let mut nodes: Vec<u32> = (0..2 * recorded.all.len() as u32).collect();
+    nodes.retain(|node| versions.is_committed[*node as usize / 2]);
+    nodes.sort_unstable_by_key(|node| places[*node as usize]);
+    Some(Schedule::of(recorded.all.len(), nodes))
 }
 
 /// The circles that forbid every order, whatever the order of unread writes is. Of the keys in
@@ -153,6 +213,8 @@ struct Search<'a> {
     edges: Vec<Edge<Why>>,
     fixed: usize,
     moments: usize,
+    /// True if every transaction of unknown outcome has edges, even one that was not seen.
+    includes_unknown: bool,
     budget: &'a Cell<u64>,
 }
 
@@ -163,46 +225,77 @@ impl<'a> Search<'a> {
         demands: Demands,
         budget: &'a Cell<u64>,
     ) -> Self {
+        let mut search = Self::empty(recorded, versions, budget);
+        search.add_fixed(demands);
+        search
+    }
+
+    fn empty(recorded: &'a Recorded, versions: &'a Versions, budget: &'a Cell<u64>) -> Self {
         let moments = 2 * recorded.all.len();
-        let mut search = Self { recorded, versions, edges: Vec::new(), fixed: 0, moments, budget };
-        for txn in search.committed() {
-            search.edges.push(Edge { from: start(txn), to: commit(txn), why: Why::Own });
+        let edges = Vec::new();
+        Self { recorded, versions, edges, fixed: 0, moments, includes_unknown: false, budget }
+    }
+
+    /// Adds the edges that do not depend on the order of versions.
+    fn add_fixed(&mut self, demands: Demands) {
+        let Self { recorded, versions, .. } = *self;
+        for txn in self.committed() {
+            self.edges.push(Edge { from: start(txn), to: commit(txn), why: Why::Own });
         }
         for (number, (read, seen)) in (0..).zip(versions.accesses.reads.iter().zip(&versions.seen))
         {
             if let Some(writer) = versions.writer(*seen) {
                 let to = if read.at_commit { commit(read.txn) } else { start(read.txn) };
-                search.edges.push(Edge { from: commit(writer), to, why: Why::Saw(number) });
+                self.edges.push(Edge { from: commit(writer), to, why: Why::Saw(number) });
             }
         }
         if demands.real_time {
             let is_global = |txn: &u32| !recorded.all[*txn as usize].is_latest;
-            let ends = search
+            let ends = self
                 .committed()
                 .filter(is_global)
                 .map(|txn| (recorded.all[txn as usize].finish, commit(txn)));
             let ends = ends.filter(|(finish, _)| *finish != NEVER).collect();
             // The timestamps say how far in the past a stale read may be.
             let is_fresh = |txn: &u32| recorded.all[*txn as usize].stale_ms.is_none();
-            let begins = search.committed().filter(is_global).filter(is_fresh);
+            let begins = self.committed().filter(is_global).filter(is_fresh);
             let begins = begins.map(|txn| (recorded.all[txn as usize].invoke, start(txn)));
             let begins = begins.collect();
-            search.clock(ends, begins, Why::RealTime);
-            search.latest_reads();
+            self.clock(ends, begins, Why::RealTime);
+            self.latest_reads();
         }
         if demands.sessions {
-            search.sessions();
+            self.sessions();
         }
         if demands.timestamps {
-            search.timestamps();
+            self.timestamps();
         }
-        search.fixed = search.edges.len();
-        search
+        self.fixed = self.edges.len();
     }
 
     fn committed(&self) -> impl Iterator<Item = u32> + use<'a> {
-        let committed = (0..).zip(&self.versions.is_committed);
-        committed.filter(|(_, is_committed)| **is_committed).map(|(txn, _)| txn)
+        let Self { recorded, versions, includes_unknown, .. } = *self;
+        (0..recorded.all.len() as u32).filter(move |txn| {
+            versions.is_committed[*txn as usize]
+                || includes_unknown && recorded.all[*txn as usize].fate == Fate::Unknown
+        })
+    }
+
+    /// Puts the elements that no read of a list has after all that are known to be in it.
+    fn unread_appends(&mut self) {
+        let versions = self.versions;
+        let keys = 0..self.recorded.key_count;
+        let lasts: Vec<Version> = keys.map(|key| versions.last(versions.first(key))).collect();
+        for (write, previous) in versions.accesses.writes.iter().zip(&versions.previous) {
+            let last = lasts[write.key as usize];
+            if *previous == NONE
+                && versions.accesses.kinds[write.key as usize] == Kind::List
+                && let Some(writer) = versions.writer(last)
+            {
+                let why = Why::Replaced(last);
+                self.edges.push(Edge { from: commit(writer), to: commit(write.txn), why });
+            }
+        }
     }
 
     /// Orders the transactions of each client by the events that invoked them.
@@ -230,8 +323,8 @@ impl<'a> Search<'a> {
         let reads = accesses.reads.iter().filter(|read| read.via != Via::Lock).map(|read| {
             (read.key, read.txn, if read.at_commit { commit(read.txn) } else { start(read.txn) })
         });
-        let writes =
-            accesses.writes.iter().filter(|it| self.versions.is_committed[it.txn as usize]);
+        let writes = self.committed().flat_map(|txn| accesses.writes_of(txn));
+        let writes = writes.map(|write| accesses.writes[write as usize]);
         for (key, txn, moment) in reads.chain(writes.map(|it| (it.key, it.txn, commit(it.txn)))) {
             let (Some([ends, begins]), txn) = (keys.get_mut(&key), &all[txn as usize]) else {
                 continue;
@@ -461,23 +554,49 @@ pub(super) fn certain_of(
     next
 }
 
-/// Searches for an order. Real time confines the search, so an order that respects it is looked for
-/// first even if the user does not demand that.
-pub(super) fn search(
-    recorded: &Recorded,
-    versions: &Versions,
-    demands: Demands,
-    options: &Options,
-    effort: &Effort,
-) -> Order {
-    let bytes_max = options.budget.bytes;
-    let find_with =
-        |demands| effort.lend(|steps| find(recorded, versions, demands, (steps, bytes_max)));
-    if !options.real_time
-        && recorded.all.len() > WHOLE_MAX
-        && let found @ Order::Found(_) = find_with(Demands { real_time: true, ..demands })
-    {
-        return found;
+/// One of the two searches.
+type Method = fn(&Recorded, &Versions, Demands, (&Cell<u64>, u64)) -> Order;
+
+/// The searches for an order of one history.
+#[derive(Clone, Copy)]
+pub(super) struct Searches<'a> {
+    pub(super) recorded: &'a Recorded,
+    pub(super) versions: &'a Versions,
+    pub(super) options: &'a Options,
+}
+
+impl Searches<'_> {
+    /// Searches for an order of the reads whose version is known. Its refutations have names.
+    pub(super) fn of_known_reads(self, demands: Demands, effort: &Effort) -> Order {
+        self.run(find, demands, effort)
     }
-    find_with(demands)
+
+    /// Searches for an order of all reads that can be judged.
+    pub(super) fn of_all_reads(self, demands: Demands, effort: &Effort) -> Order {
+        if self.versions.unsure == 0 || self.versions.unjudged > 0 {
+            return self.of_known_reads(demands, effort);
+        }
+        let order = self.run(find_for_all_reads, demands, effort);
+        if order.is_found() {
+            return order;
+        }
+        let named = effort.for_naming(self.recorded, |it| self.of_known_reads(demands, it));
+        if named.is_refuted() { named } else { order }
+    }
+
+    /// Real time confines a search, so an order that respects it is looked for first even if the
+    /// user does not demand that.
+    fn run(self, method: Method, demands: Demands, effort: &Effort) -> Order {
+        let Self { recorded, versions, options } = self;
+        let bytes_max = options.budget.bytes;
+        let run =
+            |demands| effort.lend(|steps| method(recorded, versions, demands, (steps, bytes_max)));
+        if !options.real_time && recorded.all.len() > WHOLE_MAX {
+            let order = run(Demands { real_time: true, ..demands });
+            if order.is_found() {
+                return order;
+            }
+        }
+        run(demands)
+    }
 }

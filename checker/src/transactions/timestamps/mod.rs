@@ -16,25 +16,25 @@
 //!
 //! A transaction of unknown outcome has no timestamps. If it was seen, it gets the earliest commit
 //! that fits those who saw it and those who did not. If that explains something badly, nothing is
-//! said: the [search](super::order) decides. That search needs to know which version each read saw,
-//! so histories with deletes, repeated values or reads at the maximum timestamp go to
-//! [`placement`] first.
+//! said: the [search](super::order) decides. Histories with deletes, repeated values or reads at
+//! the maximum timestamp go to [`placement`] first, which is faster and names the wrong read.
 
 pub(super) mod acknowledged;
 mod placement;
 mod timeline;
 
 use super::recorded::{Fate, Recorded, Saw, Txn};
+use super::schedule::Schedule;
 use super::versions::Versions;
 use super::{
     anomaly::{Anomaly, Clock},
     moment::{Moment, TS_MAX},
-    precedence::{NONE, Version},
+    precedence::{self, NONE, Version},
     versions::accesses::Kind,
 };
 use acknowledged::{Acknowledged, before, is_acknowledged, latest};
 use placement::Placement;
-use timeline::{Position, Timeline};
+use timeline::Timeline;
 
 /// The judgement of the timestamps.
 #[derive(Debug)]
@@ -54,8 +54,8 @@ pub(super) enum Judged {
 pub(super) struct Right {
     /// For each version the next one.
     pub(super) next: Vec<Version>,
-    /// For each transaction its commit.
-    pub(super) commits: Vec<Moment>,
+    /// Unless it is chosen, its positions are moments, which several nodes may share.
+    pub(super) schedule: Schedule,
     /// True if a search chose it, so that another order may explain everything too.
     pub(super) is_chosen: bool,
 }
@@ -76,7 +76,7 @@ struct Times<'a> {
 }
 
 /// No moment: of a start that is not known.
-const UNKNOWN: Moment = Moment::MAX;
+const UNKNOWN: Moment = super::schedule::NOWHERE;
 
 /// Judges the timestamps of a history without other anomalies.
 pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -> Judged {
@@ -89,7 +89,7 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
     }
     if !matches!(judged, Judged::Right(_)) && needs_placement(recorded, versions) {
         match place(recorded, versions, real_time) {
-            Some(Ok(order)) => judged = Judged::Right(Right::of(recorded, versions, &order)),
+            Some(Ok(order)) => judged = Judged::Right(Right::of(versions, order)),
             Some(Err(violations)) => judged = Judged::Violated(violations),
             None => {}
         }
@@ -105,6 +105,11 @@ pub(super) fn judge(recorded: &Recorded, versions: &Versions, real_time: bool) -
         violations = differing_snapshots(recorded, versions);
     }
     if violations.is_empty() { judged } else { Judged::Violated(violations) }
+}
+
+/// Returns true if every committed transaction has the timestamps that its steps need.
+pub(super) fn are_complete(recorded: &Recorded, versions: &Versions) -> bool {
+    !recorded.lacks_timestamps() && Times::of(recorded, versions).is_some()
 }
 
 /// Returns true if the timestamps show that each transaction started after its client's previous
@@ -128,17 +133,13 @@ pub(super) fn needs_placement(recorded: &Recorded, versions: &Versions) -> bool 
     versions.unsure > 0 || recorded.has_latest_reads()
 }
 
-/// The start or commit of a transaction in an order of all: its position, the transaction, and true
-/// for the commit.
-pub(super) type Ordered = (Position, u32, bool);
-
 /// Orders all starts and commits by their timestamps and by a search for those that have none, or
 /// returns the violations. `None` if that does not decide the history.
 pub(super) fn place(
     recorded: &Recorded,
     versions: &Versions,
     real_time: bool,
-) -> Option<Result<Vec<Ordered>, Vec<Anomaly>>> {
+) -> Option<Result<Schedule, Vec<Anomaly>>> {
     let has_lists = versions.accesses.kinds.iter().any(|it| matches!(it, Kind::List | Kind::Mixed));
     let times = Times::of(recorded, versions).filter(|_| !has_lists && !recorded.is_settled())?;
     let acknowledged = real_time.then(|| Acknowledged::of(recorded));
@@ -170,24 +171,34 @@ pub(super) fn place(
         let Txn { is_latest, finish, .. } = recorded.all[*txn as usize];
         (*position, is_latest, finish, *txn, *is_commit)
     });
-    Some(Ok(order))
+    let nodes = order.into_iter().map(|(_, txn, is_commit)| {
+        if is_commit { precedence::commit(txn) } else { precedence::start(txn) }
+    });
+    Some(Ok(Schedule::of(recorded.all.len(), nodes)))
 }
 
 impl Right {
-    fn of(recorded: &Recorded, versions: &Versions, order: &[Ordered]) -> Self {
-        let mut newest: Vec<Version> =
-            (0..recorded.key_count).map(|it| versions.first(it)).collect();
-        let mut next = vec![NONE; versions.next.len()];
-        let mut commits = vec![UNKNOWN; recorded.all.len()];
-        for ((moment, _), txn, _) in order.iter().filter(|(.., is_commit)| *is_commit) {
-            commits[*txn as usize] = *moment;
-            for write in versions.accesses.writes_of(*txn) {
-                let before = std::mem::replace(&mut newest[versions.key(write) as usize], write);
-                next[before as usize] = write;
-            }
-        }
-        Self { next, commits, is_chosen: true }
+    fn of(versions: &Versions, schedule: Schedule) -> Self {
+        let writes = (0..).zip(&versions.accesses.writes);
+        let writes =
+            writes.map(|(version, it)| (it.key, schedule.commits[it.txn as usize], version));
+        let mut ordered: Vec<_> = writes.filter(|(_, commit, _)| *commit != UNKNOWN).collect();
+        ordered.sort_unstable();
+        Self { next: successors(versions, &ordered), schedule, is_chosen: true }
     }
+}
+
+/// For each version the next one, from all versions by key and then by commit.
+fn successors(versions: &Versions, ordered: &[(u32, Moment, Version)]) -> Vec<Version> {
+    let mut next = vec![NONE; versions.next.len()];
+    for of_key in ordered.chunk_by(|a, b| a.0 == b.0) {
+        let mut before = versions.first(of_key[0].0);
+        for (_, _, version) in of_key {
+            next[before as usize] = *version;
+            before = *version;
+        }
+    }
+    next
 }
 
 /// Optimistic transactions that wrote or locked a key although a lock on it was committed after
@@ -215,10 +226,13 @@ fn ignored_locks(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
 /// Reads of one key at one start timestamp that saw different values. The search for an order would
 /// explain them by a commit of unknown outcome in between, for which there is no timestamp.
 fn differing_snapshots(recorded: &Recorded, versions: &Versions) -> Vec<Anomaly> {
+    let shared = recorded.shared_starts();
     let at_start = versions.accesses.reads.iter().filter(|read| !read.at_commit);
     let timed = at_start.filter_map(|read| {
         let txn = &recorded.all[read.txn as usize];
-        let start = txn.start_ts.filter(|_| txn.fate == Fate::Committed)?;
+        let start = txn
+            .start_ts
+            .filter(|ts| txn.fate == Fate::Committed && shared.binary_search(ts).is_ok())?;
         let Saw::Value(value) = read.saw else { return None };
         Some((read.key, start, value, read.txn))
     });
@@ -238,19 +252,15 @@ fn judge_complete(recorded: &Recorded, versions: &Versions, real_time: bool) -> 
     times.guess(&acknowledged);
     let mut violations = if real_time { times.real_time(&acknowledged) } else { Vec::new() };
     let ordered = times.ordered();
-    let mut next = vec![NONE; versions.next.len()];
-    for of_key in ordered.chunk_by(|a, b| a.0 == b.0) {
-        let mut before = versions.first(of_key[0].0);
-        for (_, _, version) in of_key {
-            next[before as usize] = *version;
-            before = *version;
-        }
-    }
+    let next = successors(versions, &ordered);
     violations.extend(times.backwards());
     violations.extend(times.writes(&next));
     violations.extend(times.reads(&next, &ordered));
     match (violations.is_empty(), times.has_guesses) {
-        (true, _) => Judged::Right(Right { next, commits: times.commits, is_chosen: false }),
+        (true, _) => {
+            let schedule = Schedule { starts: times.starts, commits: times.commits };
+            Judged::Right(Right { next, schedule, is_chosen: false })
+        }
         (false, true) => Judged::Unclear,
         (false, false) => Judged::Violated(violations),
     }

@@ -9,7 +9,7 @@
 //! until it commits. So what it saw is the state right before its commit. An optimistic one commits
 //! only if nobody wrote its keys since its start, so both states are the same.
 
-use super::lowering::{Access, Lowering, Via};
+use super::lowering::{Absence, Access, Lowering, Via};
 use crate::call::{ABSENT, ValueId};
 use crate::transactions::anomaly::Anomaly;
 use crate::transactions::recorded::{Act, Fate, Recorded, Saw, Txn, What};
@@ -94,7 +94,7 @@ enum Own {
 }
 
 impl Accesses {
-    pub(crate) fn of(recorded: &Recorded, real_time: bool) -> Self {
+    pub(crate) fn of(recorded: &Recorded, added: &[Absence]) -> Self {
         let keys = recorded.key_count as usize;
         let mut accesses = Self {
             wrote: vec![Wrote::Nobody; recorded.value_count as usize + 1],
@@ -102,7 +102,7 @@ impl Accesses {
             kinds: vec![Kind::default(); keys],
             ..Self::default()
         };
-        let lowering = Lowering::of(recorded, real_time);
+        let lowering = Lowering::of(recorded, added);
         let mut by_key = Vec::new();
         for (number, txn) in (0..).zip(&recorded.all) {
             let acts = recorded.acts(number as usize);

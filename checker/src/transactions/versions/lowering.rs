@@ -10,8 +10,8 @@
 //! | unlocked write | a write |
 //!
 //! Scans are lowered when they are checked, not when they are recorded, because the key that a scan
-//! missed may appear later in the history. If they cover many more keys than they return, only the
-//! [decisive](super::gaps) reads of absence remain.
+//! missed may appear later in the history. If they cover many more keys than they return, only
+//! [selected](super::gaps) reads of absence remain.
 
 use std::ops::Range;
 
@@ -26,6 +26,9 @@ use crate::transactions::recorded::{Fate, Recorded, Saw, Scanned, What};
 /// a fixed number, and one for each step and returned pair.
 const COVERED_MIN: usize = 1 << 15;
 const COVERED_PER_STEP: usize = 4;
+
+/// A read of absence: a scan, and the place of a key in the order of all keys.
+pub(crate) type Absence = (u32, u32);
 
 /// An access to one key.
 #[derive(Debug, Clone, Copy)]
@@ -53,14 +56,14 @@ pub(crate) struct Lowering {
     keys: Vec<u32>,
     /// The place of each key in that order.
     places: Vec<u32>,
-    /// The places that each scan covered, and those that it reads if it does not read all.
+    /// The places that each scan covered, and those that it reads, ascending, if it does not read all.
     covered: Vec<Range<usize>>,
     selected: Option<Vec<Vec<u32>>>,
 }
 
 impl Lowering {
-    /// `real_time` is true if every order must respect it.
-    pub(crate) fn of(recorded: &Recorded, real_time: bool) -> Self {
+    /// `added` are reads of absence that must not be left out.
+    pub(crate) fn of(recorded: &Recorded, added: &[Absence]) -> Self {
         let count = if recorded.scans.is_empty() { 0 } else { recorded.key_count };
         let mut keys: Vec<u32> = (0..count).collect();
         keys.sort_unstable_by_key(|key| recorded.key_bytes(*key));
@@ -78,10 +81,43 @@ impl Lowering {
             RangeDetail::Full => usize::MAX,
         };
         if lowering.covered.iter().map(Range::len).sum::<usize>() > covered_max {
-            lowering.selected =
-                gaps::decisive(recorded, &lowering.places, &lowering.covered, real_time);
+            let mut selected = gaps::select(recorded, &lowering.places, &lowering.covered);
+            for (scan, place) in added {
+                selected[*scan as usize].push(*place);
+            }
+            for places in &mut selected {
+                places.sort_unstable();
+            }
+            lowering.selected = Some(selected);
         }
         lowering
+    }
+
+    /// Returns true if reads of absence may be left out.
+    pub(crate) fn is_abridged(&self) -> bool {
+        self.selected.is_some()
+    }
+
+    /// The place of a key, in a history that has scans.
+    pub(crate) fn place(&self, key: u32) -> u32 {
+        self.places[key as usize]
+    }
+
+    /// The places that a scan covered.
+    pub(crate) fn covered(&self, scan: u32) -> Range<u32> {
+        let Range { start, end } = self.covered[scan as usize];
+        start as u32..end as u32
+    }
+
+    /// Returns true if a scan's read of a place that it covered is not left out.
+    pub(crate) fn is_read(&self, recorded: &Recorded, (scan, place): Absence) -> bool {
+        let Scanned { request, pairs, .. } = &recorded.scans[scan as usize];
+        let returned = pairs.binary_search_by(|(key, _)| {
+            let order = self.place(*key).cmp(&place);
+            if request.reverse { order.reverse() } else { order }
+        });
+        let is_selected = |all: &Vec<Vec<u32>>| all[scan as usize].binary_search(&place).is_ok();
+        returned.is_ok() || self.selected.as_ref().is_none_or(is_selected)
     }
 
     /// Replaces `accesses` with those of a transaction, each with its key.

@@ -14,6 +14,7 @@
 pub(super) mod accesses;
 mod gaps;
 pub(super) mod lowering;
+pub(super) mod omitted;
 
 use std::collections::BTreeMap;
 
@@ -23,7 +24,9 @@ use crate::verdict::AnomalyKind;
 use super::anomaly::Anomaly;
 use super::precedence::{NONE, Version};
 use super::recorded::{Fate, Recorded, Saw, Txn};
+use super::schedule::{NOWHERE, Schedule};
 use accesses::{Accesses, Kind, Read, Wrote};
+use lowering::Absence;
 
 /// The versions of all keys.
 #[derive(Debug, Default)]
@@ -51,13 +54,17 @@ pub(super) struct Versions {
 }
 
 impl Versions {
-    pub(super) fn of(recorded: &Recorded, real_time: bool) -> Self {
-        Self::with_sources(recorded, real_time, &[])
+    /// `added` are reads of absence that must not be left out.
+    pub(super) fn of(recorded: &Recorded, added: &[Absence]) -> Self {
+        Self::with_sources(recorded, Accesses::of(recorded, added), &[])
     }
 
     /// The versions if each read saw the version at its index in `sources`, where that has one.
-    pub(super) fn with_sources(recorded: &Recorded, real_time: bool, sources: &[Version]) -> Self {
-        let mut accesses = Accesses::of(recorded, real_time);
+    pub(super) fn with_sources(
+        recorded: &Recorded,
+        mut accesses: Accesses,
+        sources: &[Version],
+    ) -> Self {
         let anomalies = std::mem::take(&mut accesses.anomalies);
         let versions = accesses.writes.len() + recorded.key_count as usize;
         let committed = |txn: &Txn| matches!(txn.fate, Fate::Committed | Fate::Settled);
@@ -96,6 +103,13 @@ impl Versions {
         versions.link_lists(recorded);
         versions.link_updates(recorded);
         versions
+    }
+
+    /// Counts the transactions of unknown outcome that an order needs as committed.
+    pub(super) fn commit(&mut self, schedule: &Schedule) {
+        for (is_committed, position) in self.is_committed.iter_mut().zip(&schedule.commits) {
+            *is_committed |= *position != NOWHERE;
+        }
     }
 
     /// The first version of a key.

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use histories::{Key, Scan, Seen, Step, Value};
 
-use super::{Transactions, Txn};
+use super::Transactions;
 
 /// The range that a scan covered. Its snapshot has no key there but those that the transaction read
 /// or wrote.
@@ -21,8 +21,8 @@ pub(super) struct Gap {
 impl Transactions {
     /// Rewrites all steps. A scan of a transaction that `is_expanded` reads every key of the history
     /// in the range that it covered. Any other reads only the keys that a [`Gap`] cannot stand for:
-    /// those that its transaction names, those that are read at the maximum timestamp, and those that
-    /// another transaction found in the same snapshot.
+    /// those that its transaction names, and those that another transaction found in the same
+    /// snapshot.
     pub fn simplified(mut self, is_expanded: impl Fn(u64) -> bool) -> Self {
         let mut keys = BTreeSet::new();
         for (step, seen) in self.0.values().flat_map(|txn| &txn.steps) {
@@ -32,11 +32,10 @@ impl Transactions {
                 _ => drop(keys.insert(step.key().clone())),
             }
         }
-        let latest: BTreeSet<Key> = self.0.values().filter_map(Txn::latest_key).cloned().collect();
         let shared = self.found_in_shared_snapshots();
         let none = BTreeSet::new();
         for (event, txn) in &mut self.0 {
-            let others = if is_expanded(*event) { &keys } else { &latest };
+            let others = if is_expanded(*event) { &keys } else { &none };
             let found = txn.start_ts.and_then(|start| shared.get(&start)).unwrap_or(&none);
             let own: BTreeSet<Key> = txn.steps.iter().map(|(step, _)| step.key().clone()).collect();
             let absent = txn.returned.map(|_| Seen::Value(None));

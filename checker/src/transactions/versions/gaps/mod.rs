@@ -1,22 +1,17 @@
-//! Selects the scans whose reads of a key's absence decide a history.
+//! Selects the scans whose reads of a key's absence are likely to decide a history.
 //!
 //! In: the transactions, and the keys that each scan covered. Out: for each scan, the keys that it
-//! did not return and that have to be checked. Their number grows with the history, not with the
-//! product of its scans and keys.
-//!
-//! # Why it is right
+//! did not return and that are checked first. Their number grows with the history, not with the
+//! product of its scans and keys. The [omitted](super::omitted) reads are checked against the order
+//! that these give, so a poor selection costs only time.
 //!
 //! Timestamps, or else real time, confine each snapshot and each known [change](changes) of a key to
-//! a span. Every scan whose span meets that of a change is kept. So are the first scan to end after
+//! a span. The scans whose spans meet that of a change are kept. So are the first scan to end after
 //! a change, and the last to begin of those that end before it. Any other scan lies between two
 //! changes, and sees what those two see unless a transaction of unknown outcome writes the key.
+//! If one does, the scans that overlap those two are kept as well.
 //!
-//! If one does, the scans that overlap those two are kept as well, so that each omitted scan comes
-//! after the first and before the last. It can find the key only if a value was written and deleted
-//! in between, and a key that allows this keeps every scan.
-//!
-//! A read at the maximum timestamp is ordered in real time with the scans of its key. It gets its
-//! neighbours in the same way. A scan also keeps every key on which its transaction has another step.
+//! A scan always keeps every key on which its transaction has another step.
 
 mod changes;
 
@@ -30,6 +25,9 @@ use crate::range_calls::Covering;
 use crate::transactions::recorded::{Fate, Recorded, What};
 use changes::{Changes, Timing};
 
+/// The most scans that are kept because they meet one span.
+const MEETING_MAX: usize = 128;
+
 /// A scan of a committed transaction.
 struct Gaps {
     scan: u32,
@@ -38,21 +36,14 @@ struct Gaps {
     runs: Vec<Range<usize>>,
 }
 
-/// Returns the places of the selected keys for each scan, or `None` if neither timestamps nor real
-/// time order them. `places` has the place of each key in the order of all, and `covered` those of
-/// each scan.
-pub(crate) fn decisive(
+/// Returns the places of the selected keys for each scan. `places` has the place of each key in the
+/// order of all, and `covered` those of each scan.
+pub(crate) fn select(
     recorded: &Recorded,
     places: &[u32],
     covered: &[Range<usize>],
-    real_time: bool,
-) -> Option<Vec<Vec<u32>>> {
-    let timing = match (recorded.lacks_timestamps(), real_time) {
-        (false, _) => Timing::Timestamps,
-        (true, true) => Timing::RealTime,
-        (true, false) => return None,
-    };
-    let changes = changes::of_writes(recorded, places, timing)?;
+) -> Vec<Vec<u32>> {
+    let timing = Timing::of(recorded);
     let mut selected = vec![Vec::new(); recorded.scans.len()];
     let mut all = Vec::new();
     for (txn, _) in recorded.all.iter().enumerate().filter(|(_, txn)| txn.fate == Fate::Committed) {
@@ -74,19 +65,16 @@ pub(crate) fn decisive(
             all.push(Gaps { scan, txn, runs: runs_without(bounds, others) });
         }
     }
-    select(covering(recorded, &all, timing)?, &changes, &mut selected);
-    if recorded.has_latest_reads() {
-        let reads = changes::of_latest_reads(recorded, places);
-        select(covering(recorded, &all, Timing::RealTime)?, &reads, &mut selected);
-    }
-    Some(selected)
+    let changes = changes::of_writes(recorded, places, timing);
+    add_keys(covering(recorded, &all, timing), &changes, &mut selected);
+    selected
 }
 
-/// The scans by the spans of their snapshots; `None` if one lacks a timestamp.
-fn covering(recorded: &Recorded, all: &[Gaps], timing: Timing) -> Option<Covering> {
+/// The scans whose snapshots have a span.
+fn covering(recorded: &Recorded, all: &[Gaps], timing: Timing) -> Covering {
     let mut calls = Vec::with_capacity(all.len());
     for gaps in all {
-        let Span { from, to } = timing.snapshot(&recorded.all[gaps.txn])?;
+        let Some(Span { from, to }) = timing.snapshot(&recorded.all[gaps.txn]) else { continue };
         let call = Call {
             invoke: from,
             finish: to,
@@ -97,18 +85,16 @@ fn covering(recorded: &Recorded, all: &[Gaps], timing: Timing) -> Option<Coverin
         };
         calls.push((call, gaps.runs.iter().cloned()));
     }
-    Some(Covering::of(calls.into_iter()))
+    Covering::of(calls.into_iter())
 }
 
 /// Adds each key to the scans that its changes need.
-fn select(mut scans: Covering, keys: &[Changes], selected: &mut [Vec<u32>]) {
+fn add_keys(mut scans: Covering, keys: &[Changes], selected: &mut [Vec<u32>]) {
     let ends = [0, NEVER].map(|time| Span { from: time, to: time });
     let mut found = Vec::new();
     for (key, changes) in (0..).zip(keys) {
         scans.advance(key as usize);
-        if changes.may_come_and_go() {
-            found.extend(scans.places_from(0));
-        } else if scans.count() > 0 {
+        if scans.count() > 0 {
             for span in changes.known.iter().chain(&ends) {
                 add_neighbours(&scans, *span, changes.has_open_order, &mut found);
             }
@@ -126,6 +112,7 @@ fn select(mut scans: Covering, keys: &[Changes], selected: &mut [Vec<u32>]) {
 fn add_neighbours(scans: &Covering, mut span: Span, has_open_order: bool, found: &mut Vec<usize>) {
     let last_begun = scans.last_before(scans.place_after(span.from));
     let before = successors(last_begun, |place| scans.last_before(*place))
+        .take(MEETING_MAX)
         .find(|place| scans.call(*place).finish < span.from);
     let after = scans.first_to_return_after(span.to);
     found.extend(before.into_iter().chain(after));
@@ -135,5 +122,5 @@ fn add_neighbours(scans: &Covering, mut span: Span, has_open_order: bool, found:
     }
     let first_open = scans.first_open_until(0, span.from);
     let open = successors(first_open, |place| scans.first_open_until(place + 1, span.from));
-    found.extend(open.take_while(|place| scans.call(*place).invoke <= span.to));
+    found.extend(open.take_while(|place| scans.call(*place).invoke <= span.to).take(MEETING_MAX));
 }

@@ -1,0 +1,229 @@
+//! Checks an order against the reads of absence that were [left out](super::gaps).
+//!
+//! In: an order that explains the selected reads. Out: the omitted reads that it may violate, which
+//! the next round must include. A history that is invalid with some of its reads is invalid with
+//! all, and one that passes this check is valid with all, so no verdict depends on the selection.
+//!
+//! A scan may be violated if it covers a key, does not read it, and starts in a *life* of the key:
+//!
+//! - between a write and the next delete;
+//! - beyond the version that a read at the maximum timestamp saw, as far as scans reach that real
+//!   time puts on the other side of that read;
+//! - at the start timestamp of another transaction that found the key.
+//!
+//! One sweep keeps the current lives in the order of their keys, so a scan costs what it reads.
+
+use std::collections::BTreeMap;
+
+use super::Versions;
+use super::lowering::{Absence, Lowering};
+use crate::call::ABSENT;
+use crate::presence::Latest;
+use crate::transactions::recorded::{Fate, Recorded, Saw, Txn, What};
+use crate::transactions::schedule::Schedule;
+
+/// The first round adds this many scans from each end of a life, and each further one twice as many.
+const ADDED_PER_LIFE: usize = 4;
+const ROUNDS_MAX: u32 = 12;
+/// All rounds together add at most this many reads, and so many for each read and write.
+const ADDED_MIN: usize = 1 << 18;
+const ADDED_PER_ACCESS: usize = 16;
+
+const LAST: u64 = u64::MAX;
+
+/// The reads of absence that earlier rounds have added.
+#[derive(Default)]
+pub(crate) struct Refinement {
+    pub(crate) added: Vec<Absence>,
+    rounds: u32,
+    added_max: usize,
+}
+
+/// The result of a round.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Round {
+    /// The order explains every scan.
+    Confirmed,
+    /// Reads were added, and need another order.
+    Again,
+    Exhausted,
+}
+
+/// A closed interval in which the key at a place must be read by each scan that covers it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Life {
+    from: u64,
+    to: u64,
+    place: u32,
+}
+
+/// A committed write: its key, its position, and true if it is a delete.
+type Change = (u32, u64, bool);
+
+impl Refinement {
+    pub(crate) fn check(
+        &mut self,
+        (recorded, versions): (&Recorded, &Versions),
+        schedule: &Schedule,
+        real_time: bool,
+    ) -> Round {
+        let accesses = &versions.accesses;
+        if !accesses.lowering.is_abridged() {
+            return Round::Confirmed;
+        }
+        if self.rounds == 0 {
+            let count = accesses.reads.len() + accesses.writes.len();
+            self.added_max = ADDED_MIN + ADDED_PER_ACCESS * count;
+        }
+        let before = self.added.len();
+        let scans = scans(recorded);
+        let changes = changes(versions, schedule);
+        let mut lives = lives(&changes, &accesses.lowering);
+        if real_time && recorded.has_latest_reads() {
+            lives.extend(around_latest_reads((recorded, versions), schedule, &changes, &scans));
+        }
+        let starts = scans.iter().map(|(txn, scan)| (schedule.starts[*txn], *scan));
+        self.add_from_both_ends((recorded, &accesses.lowering), lives, starts.collect());
+        let starts =
+            scans.iter().filter_map(|(txn, scan)| Some((recorded.all[*txn].start_ts?, *scan)));
+        let lives = in_shared_snapshots(recorded, versions);
+        self.add_from_both_ends((recorded, &accesses.lowering), lives, starts.collect());
+        self.rounds += 1;
+        if self.added.len() == before {
+            Round::Confirmed
+        } else if self.rounds < ROUNDS_MAX && self.added.len() <= self.added_max {
+            Round::Again
+        } else {
+            Round::Exhausted
+        }
+    }
+
+    fn add_from_both_ends(
+        &mut self,
+        history: (&Recorded, &Lowering),
+        mut lives: Vec<Life>,
+        mut scans: Vec<(u64, u32)>,
+    ) {
+        let before = self.added.len();
+        self.sweep(history, &mut lives, &mut scans);
+        if self.added.len() > before {
+            for life in &mut lives {
+                (life.from, life.to) = (LAST - life.to, LAST - life.from);
+            }
+            for (position, _) in &mut scans {
+                *position = LAST - *position;
+            }
+            self.sweep(history, &mut lives, &mut scans);
+        }
+    }
+
+    /// Adds the first scans that miss each life.
+    fn sweep(
+        &mut self,
+        (recorded, lowering): (&Recorded, &Lowering),
+        lives: &mut [Life],
+        scans: &mut [(u64, u32)],
+    ) {
+        lives.sort_unstable();
+        scans.sort_unstable();
+        let mut lives = lives.iter().peekable();
+        // By their places and ends, with the number of scans that each may still add.
+        let mut current: BTreeMap<(u32, u64), usize> = BTreeMap::new();
+        for &(position, scan) in &*scans {
+            while let Some(life) = lives.next_if(|life| life.from <= position) {
+                current.insert((life.place, life.to), ADDED_PER_LIFE << self.rounds);
+            }
+            let covered = lowering.covered(scan);
+            let is_over = |&(place, to): &(u32, u64), left: &mut usize| {
+                if position <= to && !lowering.is_read(recorded, (scan, place)) {
+                    self.added.push((scan, place));
+                    *left -= 1;
+                }
+                to < position || *left == 0
+            };
+            current.extract_if((covered.start, 0)..(covered.end, 0), is_over).for_each(drop);
+            if self.added.len() > self.added_max {
+                return;
+            }
+        }
+    }
+}
+
+/// The scans of the committed transactions, each after its transaction.
+fn scans(recorded: &Recorded) -> Vec<(usize, u32)> {
+    let mut scans = Vec::new();
+    for txn in (0..recorded.all.len()).filter(|txn| recorded.all[*txn].fate == Fate::Committed) {
+        for act in recorded.acts(txn) {
+            if let What::Scan(scan) = act.what {
+                scans.push((txn, scan));
+            }
+        }
+    }
+    scans
+}
+
+fn changes(versions: &Versions, schedule: &Schedule) -> Vec<Change> {
+    let writes = versions.accesses.writes.iter();
+    let committed = writes.filter(|write| versions.is_committed[write.txn as usize]);
+    let mut changes: Vec<Change> = committed
+        .map(|write| (write.key, schedule.commits[write.txn as usize], write.last == ABSENT))
+        .collect();
+    changes.sort_unstable();
+    changes
+}
+
+fn lives(changes: &[Change], lowering: &Lowering) -> Vec<Life> {
+    let lives = changes.chunk_by(|(key, _, is_delete), next| *key == next.0 && !is_delete);
+    let lives = lives.filter_map(|life| {
+        let (key, from, is_delete) = life[0];
+        let (_, last, is_deleted) = life[life.len() - 1];
+        let to = if is_deleted { last } else { LAST };
+        (!is_delete).then(|| Life { from, to, place: lowering.place(key) })
+    });
+    lives.collect()
+}
+
+fn around_latest_reads(
+    (recorded, versions): (&Recorded, &Versions),
+    schedule: &Schedule,
+    changes: &[Change],
+    scans: &[(usize, u32)],
+) -> Vec<Life> {
+    let starts = || scans.iter().map(|(txn, _)| (&recorded.all[*txn], schedule.starts[*txn]));
+    let ended = Latest::of(starts().map(|(txn, start)| (txn.finish, start)));
+    let fresh = starts().filter(|(txn, _)| txn.stale_ms.is_none());
+    // Time and positions run backwards here.
+    let begun = Latest::of(fresh.map(|(txn, start)| (LAST - txn.invoke, LAST - start)));
+    let mut lives = Vec::new();
+    for read in &versions.accesses.reads {
+        let Txn { invoke, finish, is_latest: true, .. } = recorded.all[read.txn as usize] else {
+            continue;
+        };
+        let at = (read.key, schedule.starts[read.txn as usize]);
+        let (earlier, later) = changes.split_at(changes.partition_point(|it| (it.0, it.1) < at));
+        let position =
+            |change: Option<&Change>| change.filter(|it| it.0 == read.key).map(|it| it.1);
+        let first_after = begun.among(|it| it < LAST - finish).map(|start| LAST - start);
+        let last_before = ended.among(|it| it < invoke);
+        let spans =
+            [first_after.zip(position(earlier.last())), position(later.first()).zip(last_before)];
+        let place = versions.accesses.lowering.place(read.key);
+        let spans = spans.into_iter().flatten().filter(|(from, to)| from < to);
+        lives.extend(spans.map(|(from, to)| Life { from, to, place }));
+    }
+    lives
+}
+
+/// The keys that were found at a start timestamp of several transactions, as lives at that timestamp.
+fn in_shared_snapshots(recorded: &Recorded, versions: &Versions) -> Vec<Life> {
+    let shared = recorded.shared_starts();
+    let reads = versions.accesses.reads.iter();
+    let found = reads
+        .filter(|read| !read.at_commit && ![Saw::Value(ABSENT), Saw::Unsaid].contains(&read.saw));
+    let lives = found.filter_map(|read| {
+        let ts = recorded.all[read.txn as usize].start_ts?;
+        let place = versions.accesses.lowering.place(read.key);
+        shared.binary_search(&ts).is_ok().then_some(Life { from: ts, to: ts, place })
+    });
+    lives.collect()
+}
