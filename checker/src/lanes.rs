@@ -20,8 +20,24 @@ pub struct Drawn {
     pub is_marked: bool,
 }
 
-/// Draws the operations, which are in the order of invocation.
+/// The most operations in a drawing, whose size is the square of their number.
+const DRAWN_MAX: usize = 100;
+
+/// Draws the operations, which are in the order of invocation. Of very many, it prefers the marked
+/// one, those of known outcome, and the last.
 pub(crate) fn draw(operations: &[Drawn]) -> Vec<String> {
+    let omitted = operations.len().saturating_sub(DRAWN_MAX);
+    let mut ranked: Vec<usize> = (0..operations.len()).collect();
+    ranked.sort_by_key(|at| (operations[*at].is_marked, operations[*at].finish != NEVER));
+    let mut shown = ranked.split_off(omitted);
+    shown.sort_unstable();
+    let shown: Vec<Drawn> = shown.into_iter().map(|at| operations[at].clone()).collect();
+    let mut lines = lanes(&shown);
+    lines.extend((omitted > 0).then(|| format!("… and {omitted} more, which are not drawn")));
+    lines
+}
+
+fn lanes(operations: &[Drawn]) -> Vec<String> {
     let columns = columns(operations);
     let end = columns.values().max().map_or(0, |last| last + 12);
     let mut lanes: Vec<(&str, Vec<&Drawn>)> = Vec::new();

@@ -109,7 +109,8 @@ impl KeyRange {
 
     /// The positions of the range's keys in `keys`, which are in order.
     pub(crate) fn bounds(&self, keys: &[KeyHistory]) -> Range<usize> {
-        let from = keys.partition_point(|key| key.key < self.start);
+        let is_below = |key: &KeyHistory| key.key < self.start;
+        let from = if self.start.is_empty() { 0 } else { keys.partition_point(is_below) };
         let to = match &self.end {
             End::Open => keys.len(),
             End::Before(end) => keys.partition_point(|key| key.key < *end),

@@ -9,6 +9,9 @@
 //! them: an invalid part would prove the whole invalid ([`super::support`]). So a call that is
 //! needed once stays needed. If two halves are needed together, the second is needed as soon as the
 //! first is gone. Only undecided calls are judged again.
+//!
+//! A read of absence may have seen any earlier delete of unknown outcome. So if one of these is
+//! needed, all earlier ones are, and a long history's thousands of them need no judgement each.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -21,6 +24,8 @@ use crate::engine::Decision;
 /// If thousands are needed, trying each of them would take quadratic time.
 const JUDGED_MIN: usize = 4_000_000;
 const JUDGED_TIMES: usize = 100;
+/// So few deletes of unknown outcome are judged like other calls.
+const UNKNOWN_DELETES_MAX: usize = 32;
 
 /// Removes the calls that are not needed: halves first, single calls in the end, until none can go.
 /// The given calls are [`supported`] by each other. Returns the calls that are left, and true if
@@ -70,6 +75,8 @@ struct Rest<'a, F> {
     all: &'a [Call],
     /// The places of those that are left.
     kept: Vec<usize>,
+    /// The deletes of unknown outcome before this place are needed.
+    needed_until: usize,
     whole: Vec<Call>,
     judge: &'a F,
     /// The number of calls that may still be judged.
@@ -79,7 +86,8 @@ struct Rest<'a, F> {
 impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
     fn of(all: &'a [Call], whole: &[Call], judge: &'a F) -> Self {
         let budget = JUDGED_MIN + JUDGED_TIMES * all.len();
-        Self { all, kept: (0..all.len()).collect(), whole: relevant(all, whole), judge, budget }
+        let kept = (0..all.len()).collect();
+        Self { all, kept, needed_until: 0, whole: relevant(all, whole), judge, budget }
     }
 
     fn calls(&self) -> Vec<Call> {
@@ -92,6 +100,12 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
         // All calls together are needed, because without them no call is left.
         let mut parts = vec![(0..self.all.len(), Fate::Needed)];
         while !parts.is_empty() {
+            if self.finds_deletes_needed() {
+                // A part may have been needed only for them.
+                for (_, together) in &mut parts {
+                    *together = Fate::Doubtful;
+                }
+            }
             let mut smaller = Vec::new();
             for (part, together) in parts {
                 if part.len() == 1 {
@@ -115,16 +129,34 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
         doubtful
     }
 
-    /// Removes a range of all the calls, as far as they are left.
+    /// Tries the last of many deletes of unknown outcome. Returns true if it is needed.
+    fn finds_deletes_needed(&mut self) -> bool {
+        let open = self.kept.iter().filter(|at| **at >= self.needed_until);
+        let deletes: Vec<usize> =
+            open.copied().filter(|at| is_unknown_delete(&self.all[*at])).collect();
+        let Some(&last) = deletes.last().filter(|_| deletes.len() > UNKNOWN_DELETES_MAX) else {
+            return false;
+        };
+        let is_needed = self.take_away(last..last + 1) == Fate::Needed;
+        if is_needed {
+            self.needed_until = last + 1;
+        }
+        is_needed
+    }
+
+    /// Removes a range of all the calls, as far as they are left and not known to be needed.
     fn take_away(&mut self, range: Range<usize>) -> Fate {
         let begin = self.kept.partition_point(|at| *at < range.start);
         let end = self.kept.partition_point(|at| *at < range.end);
-        if begin == end {
+        let is_needed =
+            |at: &&usize| **at < self.needed_until && is_unknown_delete(&self.all[**at]);
+        let needed: Vec<usize> = self.kept[begin..end].iter().filter(is_needed).copied().collect();
+        if begin + needed.len() == end {
             return Fate::Gone;
         }
         let Some(budget) = self.budget.checked_sub(self.kept.len()) else { return Fate::Doubtful };
         self.budget = budget;
-        let places = || self.kept[..begin].iter().chain(&self.kept[end..]);
+        let places = || self.kept[..begin].iter().chain(&needed).chain(&self.kept[end..]);
         let rest: Vec<Call> = places().map(|at| self.all[*at]).collect();
         // No call needs a read, so without reads the rest stays supported.
         let are_reads = self.kept[begin..end].iter().all(|at| self.all[*at].is_read());
@@ -143,6 +175,10 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
             }
         }
     }
+}
+
+fn is_unknown_delete(call: &Call) -> bool {
+    call.is_unknown() && call.is_delete()
 }
 
 /// Returns the calls without a range of them, and without the calls that may have observed the
@@ -173,7 +209,7 @@ mod tests {
     use std::cell::Cell;
 
     use super::*;
-    use crate::call::NOTHING;
+    use crate::call::{ABSENT, NEVER, NOTHING};
     use crate::verdict::Undecided;
 
     fn read(event: u32) -> Call {
@@ -228,6 +264,23 @@ mod tests {
         };
         let (kept, is_minimal) = minimize(&calls, &calls, &judge);
         assert_eq!((kept.len(), is_minimal, judged.get()), (20_000, false, 300));
+    }
+
+    #[test]
+    fn deletes_of_unknown_outcome_are_needed_together() {
+        let delete =
+            |event| Call { finish: NEVER, expects: ANYTHING, writes: ABSENT, ..read(event) };
+        let mut calls: Vec<Call> = (0..5_000).map(delete).collect();
+        calls.push(Call { expects: ANYTHING, writes: 1, ..read(5_000) });
+        calls.extend([Call { expects: ABSENT, ..read(5_001) }, read(5_002), read(5_003)]);
+        let judged = Cell::new(0);
+        let judge = |calls: &[Call]| {
+            judged.set(judged.get() + 1);
+            crate::engine::unique::judge(calls).expect("unique values").decision
+        };
+        let (kept, is_minimal) = minimize(&calls, &calls, &judge);
+        assert_eq!((kept.len(), is_minimal), (5_003, true));
+        assert!(judged.get() < 40, "{} judgements", judged.get());
     }
 
     #[test]

@@ -14,11 +14,24 @@ use crate::verdict::DecidedBy;
 
 /// Decides one key whose written values are unique.
 pub(crate) fn judge(calls: &[Call]) -> Option<KeyResult> {
-    let decision = match clash(calls)? {
-        None => Decision::Linearizable,
-        Some(_) => Decision::NotLinearizable,
-    };
+    let is_linearizable = is_one_life_in_order(calls) || clash(calls)?.is_none();
+    let decision = if is_linearizable { Decision::Linearizable } else { Decision::NotLinearizable };
     Some(KeyResult::new(decision, DecidedBy::NearLinear, calls.len() as u64))
+}
+
+/// Returns true if the key gets at most one value, and the order of invocation explains its calls.
+/// Most keys of a queue are such, and preparing the near-linear check costs far more than this.
+fn is_one_life_in_order(calls: &[Call]) -> bool {
+    let mut state = ABSENT;
+    let mut is_written = false;
+    calls.is_sorted_by_key(|call| call.invoke)
+        && calls.iter().filter(|call| !(call.is_unknown() && call.is_delete())).all(|call| {
+            let writes = !call.is_read() && call.writes != ABSENT;
+            let is_second = writes && std::mem::replace(&mut is_written, true);
+            !is_second
+                && is_decidable(call)
+                && call.step(state).inspect(|after| state = *after).is_some()
+        })
 }
 
 /// Returns the clash, or `Some(None)` if nothing clashes; `None` where the check does not apply.

@@ -11,6 +11,8 @@ use crate::call::{Call, NEVER};
 pub(crate) struct Covering {
     /// All calls, in the order of invocation.
     calls: Vec<Call>,
+    /// Their invocations, which a binary search reads with fewer cache misses.
+    invocations: Vec<u64>,
     /// Each key at which a call begins or ceases to cover, with the call's place; the next is last.
     toggles: Vec<(u32, u32)>,
     /// A binary tree: node `n` sums up `2n` and `2n + 1`, and the second half are the places.
@@ -46,7 +48,8 @@ impl Covering {
         }
         toggles.sort_unstable_by_key(|toggle| Reverse(*toggle));
         let nodes = vec![Returns::NONE; 2 * (calls.len() + 1).next_power_of_two()];
-        Self { calls, toggles, nodes, count: 0 }
+        let invocations = calls.iter().map(|call| call.invoke).collect();
+        Self { calls, invocations, toggles, nodes, count: 0 }
     }
 
     /// Moves on to a later key.
@@ -67,7 +70,7 @@ impl Covering {
 
     /// The first place whose call was invoked after a time.
     pub(crate) fn place_after(&self, time: u64) -> usize {
-        self.calls.partition_point(|call| call.invoke <= time)
+        self.invocations.partition_point(|invoke| *invoke <= time)
     }
 
     /// The first place whose call comes after this invocation and event.

@@ -8,6 +8,7 @@
 mod covering;
 mod decisive;
 
+use crate::call::Call;
 use crate::key_history::KeyHistory;
 use crate::range::{DeleteRange, Places, Scan};
 pub(crate) use covering::Covering;
@@ -51,6 +52,7 @@ pub(crate) fn distribute(
     });
     let share = FEW_SHARED / keys.len().max(1);
     let mut lives = Lives::default();
+    let mut added = Vec::new();
     for (place, key) in keys.iter_mut().enumerate().filter(|(_, key)| !key.is_excluded) {
         for covering in [&mut scans, &mut completed, &mut unknown] {
             covering.advance(place);
@@ -64,28 +66,30 @@ pub(crate) fn distribute(
             key.is_abridged = true;
             lives.set(&key.calls);
         }
-        add_scans(key, &scans, &lives, few);
-        add_completed_deletes(key, &completed, &lives, few);
+        add_scans(&mut added, &scans, &lives, few);
+        add_completed_deletes(&mut added, &completed, &lives, few);
+        key.calls.reserve_exact(added.len());
+        key.calls.append(&mut added);
         add_unknown_deletes(key, &unknown, few);
     }
 }
 
-fn add_scans(key: &mut KeyHistory, scans: &Covering, lives: &Lives, few: usize) {
+fn add_scans(calls: &mut Vec<Call>, scans: &Covering, lives: &Lives, few: usize) {
     if scans.count() <= few {
-        return add_all(key, scans);
+        return add_all(calls, scans);
     }
     let first = lives.first_after_returns(scans);
     let repetitions = first.iter().flat_map(|place| lives.repetitions(scans, *place)).flatten();
-    add(key, scans, repetitions.chain(first.iter().copied()).collect());
+    add(calls, scans, repetitions.chain(first.iter().copied()).collect());
 }
 
-fn add_completed_deletes(key: &mut KeyHistory, deletes: &Covering, lives: &Lives, few: usize) {
+fn add_completed_deletes(calls: &mut Vec<Call>, deletes: &Covering, lives: &Lives, few: usize) {
     if deletes.count() <= few {
-        return add_all(key, deletes);
+        return add_all(calls, deletes);
     }
     let mut places = lives.possible_ends(deletes);
     places.extend(lives.first_after_returns(deletes));
-    add(key, deletes, places);
+    add(calls, deletes, places);
 }
 
 /// These deletes never end, so every round of settling passes them again.
@@ -103,13 +107,14 @@ fn add_unknown_deletes(key: &mut KeyHistory, deletes: &Covering, few: usize) {
     }
 }
 
-fn add_all(key: &mut KeyHistory, covering: &Covering) {
-    key.calls.reserve(covering.count());
-    key.calls.extend(covering.places_from(0).map(|place| covering.call(place)));
+fn add_all(calls: &mut Vec<Call>, covering: &Covering) {
+    if covering.count() > 0 {
+        calls.extend(covering.places_from(0).map(|place| covering.call(place)));
+    }
 }
 
-fn add(key: &mut KeyHistory, covering: &Covering, mut places: Vec<usize>) {
+fn add(calls: &mut Vec<Call>, covering: &Covering, mut places: Vec<usize>) {
     places.sort_unstable();
     places.dedup();
-    key.calls.extend(places.into_iter().map(|place| covering.call(place)));
+    calls.extend(places.into_iter().map(|place| covering.call(place)));
 }

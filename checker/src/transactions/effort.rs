@@ -45,6 +45,11 @@ impl Effort {
         self.left.get() == 0
     }
 
+    /// Counts work other than a search, in edges.
+    pub(super) fn spend(&self, edges: u64) {
+        self.left.set(self.left.get().saturating_sub(edges));
+    }
+
     /// Lends a share that grows with the history to searches that cannot change its verdict.
     pub(super) fn for_naming<T>(&self, recorded: &Recorded, search: impl FnOnce(&Self) -> T) -> T {
         let share = Self::NAMING_MIN + Self::NAMING_PER_STEP * recorded.acts.len() as u64;

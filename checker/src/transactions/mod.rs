@@ -55,7 +55,7 @@ use crate::options::Options;
 use crate::verdict::{Anomalous, AnomalyKind, Timestamps, TransactionsVerdict, Validity};
 use absence::Deletes;
 use anomaly::Anomaly;
-use effort::Effort;
+use effort::{Effort, WHOLE_MAX};
 use find::{find, skews};
 
 /// The most anomalies that are looked at for a first example of each kind.
@@ -77,7 +77,7 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
     let repeated = Cell::new(0);
     let explain = |anomalies: &[Anomaly], most: usize, look: &explain::Look<'_>| {
         let mut explained: Vec<Anomalous> = Vec::new();
-        for anomaly in first_of_each(anomalies).into_iter().take(most) {
+        for anomaly in worth_explaining(anomalies).into_iter().take(most) {
             let whole = (recorded, &found.versions, deletes());
             let effort = Effort::parts(options);
             let one = explain::explained_by(whole, anomaly, (look, &effort), &explained);
@@ -148,12 +148,17 @@ pub(crate) fn judge(recorded: &Recorded, options: &Options) -> Option<Transactio
     })
 }
 
-/// The first anomaly of each kind, then the others.
-fn first_of_each(anomalies: &[Anomaly]) -> Vec<&Anomaly> {
+/// The first anomaly of each kind, then the others. Making one of very many transactions smaller
+/// takes long, so that is done only if there is no other.
+fn worth_explaining(anomalies: &[Anomaly]) -> Vec<&Anomaly> {
+    let small = anomalies.iter().take(LOOKED_AT_MAX).filter(|it| it.txns.len() <= WHOLE_MAX);
     let mut kinds = BTreeSet::new();
     let (mut first, rest): (Vec<&Anomaly>, Vec<&Anomaly>) =
-        anomalies.iter().take(LOOKED_AT_MAX).partition(|anomaly| kinds.insert(anomaly.kind));
+        small.partition(|anomaly| kinds.insert(anomaly.kind));
     first.sort_by_key(|anomaly| anomaly.kind);
     first.extend(rest);
+    if first.is_empty() {
+        first.extend(anomalies.iter().min_by_key(|it| it.txns.len()));
+    }
     first
 }

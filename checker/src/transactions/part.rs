@@ -23,6 +23,7 @@ use histories::{
 use crate::call::{ABSENT, ValueId};
 
 use super::absence::Deletes;
+use super::effort::Effort;
 use super::recorded::{Act, Fate, Recorded, Saw, Txn, What, When};
 use super::versions::Versions;
 use super::versions::accesses::Wrote;
@@ -30,6 +31,8 @@ use super::versions::lowering::Access;
 
 /// The smallest number of neighbours that are left out together.
 const TOGETHER_MIN: usize = 8;
+/// The cost of copying and judging one step of a part, in edges.
+const EDGES_PER_STEP: u64 = 16;
 
 /// Some transactions of a history.
 #[derive(Debug, Clone, Default)]
@@ -151,27 +154,33 @@ impl Part {
     }
 
     /// Makes the part smaller as long as it stays wrong: without any one transaction, or any one
-    /// step, it is right. Returns false if it took too many judgements to find that out.
-    pub(super) fn minimize(&mut self, is_anomalous: impl Fn(&Self) -> bool) -> bool {
-        const JUDGED_MAX: usize = 20_000;
-        let mut judged = 0;
+    /// step, it is right. Returns false if the effort did not suffice to find that out.
+    pub(super) fn minimize(
+        &mut self,
+        effort: &Effort,
+        is_anomalous: impl Fn(&Self) -> bool,
+    ) -> bool {
+        let is_anomalous = |part: &Self| {
+            effort.spend(EDGES_PER_STEP * part.size() as u64);
+            is_anomalous(part)
+        };
         // Of a large part most can go at once, which spares a judgement of each transaction.
         let mut together = self.0.len() / 2;
         while together >= TOGETHER_MIN {
-            judged += self.leave_out(together, &is_anomalous);
+            self.leave_out(together, effort, &is_anomalous);
             together /= 2;
         }
         loop {
             let before = self.size();
-            judged += self.leave_out(1, &is_anomalous);
+            self.leave_out(1, effort, &is_anomalous);
             for txn in 0..self.0.len() {
                 let mut together = self.0[txn].steps.len() / 2;
                 while together >= TOGETHER_MIN {
-                    judged += self.leave_out_steps(txn, together, &is_anomalous);
+                    self.leave_out_steps(txn, together, effort, &is_anomalous);
                     together /= 2;
                 }
                 let mut step = self.0[txn].steps.len();
-                while step > 0 {
+                while step > 0 && !effort.is_spent() {
                     step -= 1;
                     // Another step may have gone with the one before.
                     if step >= self.0[txn].steps.len() {
@@ -189,23 +198,23 @@ impl Part {
                             *self = weaker;
                         }
                     }
-                    judged += 1;
                 }
             }
-            if self.size() == before {
-                return true;
-            }
-            if judged > JUDGED_MAX {
-                return false;
+            if self.size() == before || effort.is_spent() {
+                return !effort.is_spent();
             }
         }
     }
 
     /// Leaves out transactions, so many neighbours at a time, as long as the part stays wrong.
-    /// Returns the number of judgements.
-    fn leave_out(&mut self, together: usize, is_anomalous: &impl Fn(&Self) -> bool) -> usize {
-        let (mut end, mut judged) = (self.0.len(), 0);
-        while end > 0 {
+    fn leave_out(
+        &mut self,
+        together: usize,
+        effort: &Effort,
+        is_anomalous: &impl Fn(&Self) -> bool,
+    ) {
+        let mut end = self.0.len();
+        while end > 0 && !effort.is_spent() {
             let start = end.saturating_sub(together);
             let mut smaller = self.clone();
             let removed: Vec<Taken> = smaller.0.drain(start..end).collect();
@@ -214,9 +223,8 @@ impl Part {
             if is_anomalous(&smaller) {
                 *self = smaller;
             }
-            (end, judged) = (start, judged + 1);
+            end = start;
         }
-        judged
     }
 
     /// The same for the steps of one transaction.
@@ -224,11 +232,11 @@ impl Part {
         &mut self,
         txn: usize,
         together: usize,
+        effort: &Effort,
         is_anomalous: &impl Fn(&Self) -> bool,
-    ) -> usize {
+    ) {
         let mut end = self.0[txn].steps.len();
-        let mut judged = 0;
-        while end > 0 {
+        while end > 0 && !effort.is_spent() {
             let start = end.saturating_sub(together);
             let mut smaller = self.clone();
             let removed = smaller.0[txn].remove(start..end);
@@ -238,9 +246,7 @@ impl Part {
             }
             // Other steps may have gone with these.
             end = start.min(self.0[txn].steps.len());
-            judged += 1;
         }
-        judged
     }
 
     fn size(&self) -> usize {

@@ -4,12 +4,14 @@
 //! starts and commits that explains what was seen, or a few transactions that have none. The crate
 //! `verifier` reads it, and shares no code with this one.
 
+use histories::Operation;
 use serde::Serialize;
 
 use super::part::Part;
-use super::recorded::{Fate, Recorded, Txn};
+use super::recorded::{Fate, Recorded, Txn, What};
 use super::schedule::{NOWHERE, Schedule};
 use super::versions::Versions;
+use super::versions::lowering::{Absence, Lowering};
 use super::versions::omitted::{Refinement, Round};
 use super::{
     anomaly::Clock,
@@ -117,19 +119,40 @@ fn refutation(
     verdict: &TransactionsVerdict,
     options: &Options,
 ) -> Option<TransactionsProof> {
-    let refutation = |versions: &Versions| {
-        none_of_some((recorded, versions), verdict, options)
-            .or_else(|| unexplained_read(recorded, versions, options))
-    };
-    let versions = Versions::of(recorded, &[]);
-    let proof = refutation(&versions);
-    if proof.is_some() || !versions.accesses.lowering.is_abridged() {
-        return proof;
+    let mut versions = Versions::of(recorded, &[]);
+    let omitted = omitted_reads(recorded, &versions.accesses.lowering, verdict);
+    if !omitted.is_empty() {
+        versions = Versions::of(recorded, &omitted);
     }
-    // The verdict may rest on reads of absence that were added later.
-    drop(versions);
-    let found = find::find(recorded, options, &Effort::whole(recorded, options));
-    refutation(&Versions::with_sources(recorded, found.versions.accesses, &[]))
+    none_of_some((recorded, &versions), verdict, options)
+        .or_else(|| unexplained_read(recorded, &versions, options))
+}
+
+/// The reads of absence that the counterexamples may rest on, and that a lowering leaves out.
+fn omitted_reads(
+    recorded: &Recorded,
+    lowering: &Lowering,
+    verdict: &TransactionsVerdict,
+) -> Vec<Absence> {
+    let mut reads = Vec::new();
+    let shown = verdict.anomalies.iter().map(|it| &it.counterexample);
+    for shown in shown.filter(|it| lowering.is_abridged() && it.operations.len() <= TRIED_MAX) {
+        let steps = shown.events.iter().flat_map(|event| match &event.what {
+            histories::What::Invoke(Operation::Transaction(request)) => &request.steps[..],
+            _ => &[],
+        });
+        let places: Vec<u32> =
+            steps.map(|step| lowering.below(recorded, step.key()) as u32).collect();
+        let txns = (0..recorded.all.len())
+            .filter(|txn| shown.operations.contains(&recorded.all[*txn].event));
+        for act in txns.flat_map(|txn| recorded.acts(txn)) {
+            let What::Scan(scan) = act.what else { continue };
+            let covered = places.iter().filter(|place| lowering.covered(scan).contains(place));
+            reads.extend(covered.map(|place| (scan, *place)));
+        }
+    }
+    reads.retain(|read| !lowering.is_read(recorded, *read));
+    reads
 }
 
 /// The smallest counterexample that is wrong even without every read of what the other

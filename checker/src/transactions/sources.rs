@@ -6,7 +6,7 @@
 //! of the key began that was in turn acknowledged before the reader began. If one write is left, it
 //! is certain, and the dependency graph can name what is wrong with the read.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::precedence::{NONE, Version};
 use super::recorded::{Recorded, Saw};
@@ -45,6 +45,30 @@ pub(super) fn versions(recorded: &Recorded, added: &[Absence], real_time: bool) 
     let mut versions = Versions::with_sources(recorded, plain.accesses, &sources);
     versions.possible = possible;
     versions
+}
+
+/// These transactions, the possible sources of their reads, and the writes that rule out older ones.
+pub(super) fn with_evidence(
+    recorded: &Recorded,
+    versions: &Versions,
+    txns: &[u32],
+) -> BTreeSet<u32> {
+    let mut all: BTreeSet<u32> = txns.iter().copied().collect();
+    let mut acknowledged: Vec<(u32, u64, u32)> = Vec::new();
+    for write in &versions.accesses.writes {
+        acknowledged.push((write.key, recorded.all[write.txn as usize].finish, write.txn));
+    }
+    acknowledged.sort_unstable();
+    let invoke = |txn: &u32| recorded.all[*txn as usize].invoke;
+    for reader in txns {
+        for (&(_, key), writers) in versions.possible.range((*reader, 0)..(reader + 1, 0)) {
+            let end = acknowledged.partition_point(|it| *it < (key, invoke(reader), 0));
+            let recent = acknowledged[..end].iter().rev().take(CANDIDATES_MAX);
+            all.extend(recent.filter(|it| it.0 == key).map(|it| it.2).max_by_key(invoke));
+            all.extend(writers);
+        }
+    }
+    all
 }
 
 /// For a reader and a key, all transactions whose writes it may have seen, where these are known.

@@ -7,7 +7,7 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 use verifier::Kind as Proved;
 
-use super::made::{History, Kind};
+use super::made::{Act, Fate, History, KEYS, Kind, Made, State};
 use super::{agrees, drawn, histories, verified};
 
 /// Half of the histories have every kind of step, and the others repeated values or lists.
@@ -97,4 +97,49 @@ fn removing_timestamps_never_decides_more() {
         }
     }
     assert!(unknown > 0 && weakened > 0, "{unknown} are unknown, and {weakened} became valid");
+}
+
+/// A committed transaction of one step on the first key.
+fn one(span: (u64, u64), act: Act, saw: &[u8]) -> Made {
+    Made {
+        invoke: span.0,
+        finish: span.1,
+        fate: Fate::Committed,
+        is_pessimistic: false,
+        is_latest: act == Act::Read,
+        stale: None,
+        steps: vec![(0, act, State(saw.to_vec()))],
+        start_ts: None,
+        commit_ts: None,
+    }
+}
+
+#[test]
+fn a_scan_and_a_read_at_the_maximum_timestamp_are_ordered_in_real_time() {
+    let scan = |span| one(span, Act::Scan { end: KEYS, limit: 0, reverse: false }, &[]);
+    let read = |span| one(span, Act::Read, &[1]);
+    let put = |span| one(span, Act::Write(1), &[]);
+    let delete = one((5, 100), Act::Delete, &[]);
+    // The first of each pair ends before the second begins, unless it ends at 35.
+    for (end, validity) in [(20, Validity::Invalid), (35, Validity::Valid)] {
+        let second = u64::from(end < 30);
+        let cases = [
+            (vec![put((5, 100)), read((10, end)), scan((30, 40))], vec![2 + second, 0, 1]),
+            (
+                vec![put((1, 2)), delete.clone(), scan((10, end)), read((30, 40))],
+                vec![0, 4 + second, 2, 3],
+            ),
+        ];
+        for (all, serial) in cases {
+            let history = History { all, lists: false };
+            assert_eq!(check(&collected(&history, 0), &Options::default()).validity, validity);
+            let order = serial.into_iter().flat_map(|event| [event; 2]).collect();
+            match verified(&history, TransactionsProof::Order(order)) {
+                Ok(_) => assert_eq!(validity, Validity::Valid, "{history}"),
+                Err(why) => {
+                    assert!(end < 30 && why.contains("order of a scan"), "{why}: {history}");
+                }
+            }
+        }
+    }
 }

@@ -179,6 +179,26 @@ fn proved_with(
 }
 
 #[test]
+fn long_histories_with_partial_timestamps_are_decided() {
+    for seed in 0..6 {
+        let mut events = history(seed, length());
+        let is_wrong = seed % 2 == 1 && hide_a_pair(&mut events).is_some();
+        let mut random = ChaCha8Rng::seed_from_u64(seed);
+        for event in &mut events {
+            if let What::Complete(_, Outcome::Ok(Answer::Committed(answer))) = &mut event.what
+                && answer.commit_ts.is_some()
+            {
+                answer.start_ts.take_if(|_| random.random());
+                answer.commit_ts.take_if(|_| random.random());
+            }
+        }
+        let (said, proof) = proved_with(RangeDetail::Decisive, &events);
+        assert_eq!(said.validity == Validity::Invalid, is_wrong, "seed {seed}: {said:#?}");
+        assert!(is_wrong || proof == Some(Proved::Valid), "seed {seed}: {said:#?}");
+    }
+}
+
+#[test]
 fn long_histories_of_a_correct_store_are_proved_valid() {
     for seed in 0..6 {
         let (said, proof) = proved(&history(seed, length()));

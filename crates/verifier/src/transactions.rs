@@ -290,26 +290,17 @@ impl Transactions {
         Ok(())
     }
 
-    /// Checks that the order of the timestamps does not explain the answers.
+    /// Checks that no order which agrees with the timestamps explains the answers.
     pub(crate) fn are_not_in_timestamp_order(&self) -> Result<(), String> {
-        let mut moments = Vec::new();
-        for (event, txn) in &self.0 {
-            let writes = txn.writes().next().is_some();
-            let start = txn.start_ts.filter(|_| txn.commit_ts.is_some() || !writes);
-            let Some(start) = start else { return self.has_no_order(true) };
-            // A transaction that wrote nothing has no commit of its own.
-            let commit = txn.commit_ts.map_or((start, true), |ts| (ts, false));
-            moments.extend([((start, true), event), (commit, event)]);
-            if commit.0 < start {
-                return Ok(());
-            }
+        let mut commits = HashSet::new();
+        let commits_twice = self.0.values().any(|txn| {
+            let keys: HashSet<&Key> = txn.writes().collect();
+            txn.commit_ts.is_some_and(|ts| keys.into_iter().any(|key| !commits.insert((key, ts))))
+        });
+        if commits_twice || self.respect_locks().is_err() {
+            return Ok(());
         }
-        moments.sort_unstable();
-        let order: Vec<u64> = moments.into_iter().map(|(_, event)| *event).collect();
-        match self.walk(&order, true) {
-            Ok(()) => Err("the results are consistent with timestamp order".to_owned()),
-            Err(_) => Ok(()),
-        }
+        self.has_no_order(true)
     }
 }
 

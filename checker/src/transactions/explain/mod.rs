@@ -19,8 +19,8 @@ use super::find::Found;
 use super::order::circle;
 use super::part::{Part, Taken};
 use super::recorded::Recorded;
-use super::timestamps;
 use super::versions::Versions;
+use super::{sources, timestamps};
 use crate::verdict::{Anomalous, AnomalyKind};
 use culprit::Culprit;
 
@@ -63,37 +63,30 @@ pub(super) fn explained_by(
         let key = anomaly.key.filter(|_| anomaly.kind == AnomalyKind::Internal)?;
         Some(Part::of_contradiction(recorded, versions, *anomaly.txns.first()?, key))
     };
+    let with_sources = || {
+        let txns = sources::with_evidence(recorded, versions, &anomaly.txns);
+        Part::of(recorded, versions, Some(deletes), &txns)
+    };
     let ways = [(&named, true), (&narrow, true), (&named, false), (&narrow, false)];
     let way = ways.into_iter().find(|(part, only_new)| is_anomalous(part, *only_new));
-    let mut part = match way {
-        Some((part, only_new)) => {
-            let mut part = part.clone();
-            if only_new && !reported.is_empty() {
-                part.minimize(|part| is_anomalous(part, true));
-            }
-            part
-        }
-        None => match of_whole()
-            .into_iter()
-            .chain(of_contradiction())
-            .find(|it| is_anomalous(it, false))
-        {
-            Some(part) => part,
-            None => {
-                // A part may have all timestamps although the history lacks some, and so be wrong
-                // in another way.
-                let kind = look(&named.recorded(), effort).1.iter().map(|it| it.kind).min();
-                let Some(kind) = kind.filter(|kind| *kind > anomaly.kind && !effort.is_spent())
-                else {
-                    return reported.is_empty().then(|| unexplained(&named, anomaly.kind));
-                };
-                let anomaly = Anomaly { kind, ..anomaly.clone() };
-                let whole = (recorded, versions, deletes);
-                return explained_by(whole, &anomaly, (look, effort), reported);
-            }
-        },
+    let other_part = || {
+        let parts = of_whole().into_iter().chain(of_contradiction());
+        parts.chain(std::iter::once_with(with_sources)).find(|it| is_anomalous(it, false))
     };
-    let is_minimal = part.minimize(|part| is_anomalous(part, false)) && !effort.is_spent();
+    let Some(mut part) = way.map(|(part, _)| part.clone()).or_else(other_part) else {
+        // A part may have all timestamps although the history lacks some, and so be wrong in
+        // another way.
+        let kind = look(&named.recorded(), effort).1.iter().map(|it| it.kind).min();
+        let Some(kind) = kind.filter(|kind| *kind > anomaly.kind && !effort.is_spent()) else {
+            return reported.is_empty().then(|| unexplained(&named, anomaly.kind));
+        };
+        let anomaly = Anomaly { kind, ..anomaly.clone() };
+        return explained_by((recorded, versions, deletes), &anomaly, (look, effort), reported);
+    };
+    if matches!(way, Some((_, true))) && !reported.is_empty() {
+        part.minimize(effort, |part| is_anomalous(part, true));
+    }
+    let is_minimal = part.minimize(effort, |part| is_anomalous(part, false));
     described((recorded, versions), &part, is_minimal, (look, effort))
         .or_else(|| reported.is_empty().then(|| unexplained(&part, anomaly.kind)))
 }
@@ -122,7 +115,7 @@ fn described(
         match culprit::find(whole, part, marked, is_anomalous) {
             // Another transaction's correct read only looks stale beside the wrong one.
             Some(Culprit { at, alone: Some(mut alone) }) if needs_clock && Some(at) != marked => {
-                let is_minimal = alone.minimize(is_anomalous) && !effort.is_spent();
+                let is_minimal = alone.minimize(&effort, is_anomalous);
                 return described(whole, &alone, is_minimal, (look, &effort));
             }
             Some(Culprit { at, .. }) => marked = Some(at),

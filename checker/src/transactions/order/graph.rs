@@ -27,6 +27,9 @@ pub(crate) type Circle<W> = Vec<Edge<W>>;
 
 /// The most moments of a knot from which a shortest circle is looked for.
 const TRIED_MAX: usize = 64;
+/// No further one is tried after this many edges, and so many for each moment of the knot.
+const FOLLOWED_MIN: u64 = 1 << 18;
+const FOLLOWED_PER_MOMENT: u64 = 16;
 
 impl Graph {
     pub(crate) fn new<W>(moments: usize, edges: &[Edge<W>]) -> Self {
@@ -232,25 +235,28 @@ struct Search<'a, W, L> {
 impl<W: Copy, L: Fn(W) -> u32> Search<'_, W, L> {
     fn shortest(&mut self, knot: &[u32]) -> Option<Circle<W>> {
         let mut best: Option<(u32, Circle<W>)> = None;
+        let followed_max = self.followed + FOLLOWED_MIN + FOLLOWED_PER_MOMENT * knot.len() as u64;
         for start in knot.iter().take(TRIED_MAX) {
-            if let Some((length, circle)) = self.from(*start)
-                && best.as_ref().is_none_or(|(least, _)| length < *least)
-            {
-                best = Some((length, circle));
+            let least = best.as_ref().map_or(u32::MAX, |(least, _)| *least);
+            best = self.from(*start, least).or(best);
+            if self.followed > followed_max {
+                break;
             }
         }
         best.map(|(_, circle)| circle)
     }
 
-    /// The shortest circle through a moment. Edges count 0 or more, small numbers; the queue is
-    /// searched in the order of the distance.
-    fn from(&mut self, start: u32) -> Option<(u32, Circle<W>)> {
+    /// The shortest circle through a moment, if it is shorter than `bound`. Edges count 0 or more,
+    /// small numbers; the queue is searched in the order of the distance.
+    fn from(&mut self, start: u32, bound: u32) -> Option<(u32, Circle<W>)> {
         for moment in self.touched.drain(..) {
             self.reached[moment as usize] = u32::MAX;
         }
         let mut queues: Vec<VecDeque<u32>> = vec![VecDeque::from([start])];
         let mut distance = 0;
-        while distance < queues.len() && distance <= self.reached[start as usize] as usize {
+        while distance < queues.len().min(bound as usize)
+            && distance <= self.reached[start as usize] as usize
+        {
             let Some(moment) = queues[distance].pop_front() else {
                 distance += 1;
                 continue;
@@ -278,7 +284,7 @@ impl<W: Copy, L: Fn(W) -> u32> Search<'_, W, L> {
             }
         }
         let length = self.reached[start as usize];
-        if length == u32::MAX {
+        if length >= bound {
             return None;
         }
         let mut circle = Vec::new();

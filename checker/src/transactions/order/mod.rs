@@ -160,12 +160,7 @@ fn find_for_all_reads(
     match repair::search((recorded, versions), (graph, sorted), demands.real_time, budget) {
         Repaired::Order(schedule) => Order::Scheduled(schedule),
         Repaired::Refuted(nodes) => {
-            let mut txns = chains::involved((recorded, versions), &nodes, &[]);
-            for txn in nodes.iter().map(|node| node / 2) {
-                let sources = versions.possible.range((txn, 0)..(txn + 1, 0));
-                txns.extend(sources.flat_map(|(_, writers)| writers));
-            }
-            Order::None(txns, None)
+            Order::None(chains::involved((recorded, versions), &nodes, &[]), None)
         }
         Repaired::OutOfSteps => Order::OutOfSteps,
         Repaired::OutOfMemory => Order::OutOfMemory,

@@ -103,6 +103,12 @@ impl Lowering {
         self.places[key as usize]
     }
 
+    /// The number of keys below a bound.
+    pub(crate) fn below(&self, recorded: &Recorded, bound: &[u8]) -> usize {
+        let is_below = |key: &u32| recorded.key_bytes(*key) < bound;
+        if bound.is_empty() { 0 } else { self.keys.partition_point(is_below) }
+    }
+
     /// The places that a scan covered.
     pub(crate) fn covered(&self, scan: u32) -> Range<u32> {
         let Range { start, end } = self.covered[scan as usize];
@@ -181,9 +187,9 @@ impl Lowering {
             return 0..0;
         }
         let Scan { start, end, limit, reverse } = &scan.request;
-        let below = |bound: &[u8]| self.keys.partition_point(|it| recorded.key_bytes(*it) < bound);
-        let first = below(start);
-        let end = if end.is_empty() { self.keys.len() } else { below(end).max(first) };
+        let first = self.below(recorded, start);
+        let end =
+            if end.is_empty() { self.keys.len() } else { self.below(recorded, end).max(first) };
         // A scan that reached its limit says nothing of the keys behind its last pair.
         let last = scan.pairs.last().filter(|_| scan.pairs.len() == *limit as usize);
         match last.map(|(key, _)| self.places[*key as usize] as usize) {

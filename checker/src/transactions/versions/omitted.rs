@@ -22,8 +22,10 @@ use crate::presence::Latest;
 use crate::transactions::recorded::{Fate, Recorded, Saw, Txn, What};
 use crate::transactions::schedule::Schedule;
 
-/// The first round adds this many scans from each end of a life, and each further one twice as many.
+/// The first round adds this many scans from each end of a life, and this many keys to a historical
+/// scan. Each further round adds twice as many.
 const ADDED_PER_LIFE: usize = 4;
+const ADDED_PER_SCAN: usize = 8;
 const ROUNDS_MAX: u32 = 12;
 /// All rounds together add at most this many reads, and so many for each read and write.
 const ADDED_MIN: usize = 1 << 18;
@@ -57,6 +59,13 @@ struct Life {
     place: u32,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Snapshot {
+    position: u64,
+    scan: u32,
+    is_historical: bool,
+}
+
 /// A committed write: its key, its position, and true if it is a delete.
 type Change = (u32, u64, bool);
 
@@ -82,12 +91,19 @@ impl Refinement {
         if real_time && recorded.has_latest_reads() {
             lives.extend(around_latest_reads((recorded, versions), schedule, &changes, &scans));
         }
-        let starts = scans.iter().map(|(txn, scan)| (schedule.starts[*txn], *scan));
-        self.add_from_both_ends((recorded, &accesses.lowering), lives, starts.collect());
-        let starts =
-            scans.iter().filter_map(|(txn, scan)| Some((recorded.all[*txn].start_ts?, *scan)));
+        let snapshots = |position: &dyn Fn(usize) -> Option<u64>| {
+            let snapshot = |&(txn, scan): &(usize, u32)| {
+                let is_historical = recorded.all[txn].stale_ms.is_some();
+                Some(Snapshot { position: position(txn)?, scan, is_historical })
+            };
+            scans.iter().filter_map(snapshot).collect()
+        };
+        let history = (recorded, &accesses.lowering);
+        self.add_from_both_ends(history, lives, snapshots(&|txn| Some(schedule.starts[txn])));
         let lives = in_shared_snapshots(recorded, versions);
-        self.add_from_both_ends((recorded, &accesses.lowering), lives, starts.collect());
+        if !lives.is_empty() {
+            self.add_from_both_ends(history, lives, snapshots(&|txn| recorded.all[txn].start_ts));
+        }
         self.rounds += 1;
         if self.added.len() == before {
             Round::Confirmed
@@ -102,7 +118,7 @@ impl Refinement {
         &mut self,
         history: (&Recorded, &Lowering),
         mut lives: Vec<Life>,
-        mut scans: Vec<(u64, u32)>,
+        mut scans: Vec<Snapshot>,
     ) {
         let before = self.added.len();
         self.sweep(history, &mut lives, &mut scans);
@@ -110,38 +126,60 @@ impl Refinement {
             for life in &mut lives {
                 (life.from, life.to) = (LAST - life.to, LAST - life.from);
             }
-            for (position, _) in &mut scans {
-                *position = LAST - *position;
+            scans.retain(|scan| !scan.is_historical);
+            for scan in &mut scans {
+                scan.position = LAST - scan.position;
             }
             self.sweep(history, &mut lives, &mut scans);
         }
     }
 
-    /// Adds the first scans that miss each life.
+    /// Adds the first scans that miss each life. A historical scan may belong anywhere in the past,
+    /// so each that misses one gets its own share, which includes the lives that begin next.
     fn sweep(
         &mut self,
         (recorded, lowering): (&Recorded, &Lowering),
         lives: &mut [Life],
-        scans: &mut [(u64, u32)],
+        scans: &mut [Snapshot],
     ) {
         lives.sort_unstable();
         scans.sort_unstable();
-        let mut lives = lives.iter().peekable();
+        let mut later = &*lives;
         // By their places and ends, with the number of scans that each may still add.
         let mut current: BTreeMap<(u32, u64), usize> = BTreeMap::new();
-        for &(position, scan) in &*scans {
-            while let Some(life) = lives.next_if(|life| life.from <= position) {
+        let mut over = Vec::new();
+        let share = ADDED_PER_SCAN << self.rounds;
+        for &Snapshot { position, scan, is_historical } in &*scans {
+            while let [life, rest @ ..] = later
+                && life.from <= position
+            {
                 current.insert((life.place, life.to), ADDED_PER_LIFE << self.rounds);
+                later = rest;
             }
             let covered = lowering.covered(scan);
-            let is_over = |&(place, to): &(u32, u64), left: &mut usize| {
-                if position <= to && !lowering.is_read(recorded, (scan, place)) {
+            let is_omitted =
+                |place| covered.contains(&place) && !lowering.is_read(recorded, (scan, place));
+            let before = self.added.len();
+            for (&(place, to), left) in current.range_mut((covered.start, 0)..(covered.end, 0)) {
+                if position <= to && is_omitted(place) {
                     self.added.push((scan, place));
-                    *left -= 1;
+                    *left -= usize::from(!is_historical);
                 }
-                to < position || *left == 0
-            };
-            current.extract_if((covered.start, 0)..(covered.end, 0), is_over).for_each(drop);
+                if to < position || *left == 0 {
+                    over.push((place, to));
+                }
+                if is_historical && self.added.len() == before + share {
+                    break;
+                }
+            }
+            for life in over.drain(..) {
+                current.remove(&life);
+            }
+            if is_historical && self.added.len() > before {
+                let next = later.iter().take(share).map(|life| life.place);
+                self.added
+                    .extend(next.filter(|place| is_omitted(*place)).map(|place| (scan, place)));
+            }
             if self.added.len() > self.added_max {
                 return;
             }
@@ -205,11 +243,11 @@ fn around_latest_reads(
             |change: Option<&Change>| change.filter(|it| it.0 == read.key).map(|it| it.1);
         let first_after = begun.among(|it| it < LAST - finish).map(|start| LAST - start);
         let last_before = ended.among(|it| it < invoke);
-        let spans =
+        let beyond =
             [first_after.zip(position(earlier.last())), position(later.first()).zip(last_before)];
         let place = versions.accesses.lowering.place(read.key);
-        let spans = spans.into_iter().flatten().filter(|(from, to)| from < to);
-        lives.extend(spans.map(|(from, to)| Life { from, to, place }));
+        let beyond = beyond.into_iter().flatten().filter(|(from, to)| from < to);
+        lives.extend(beyond.map(|(from, to)| Life { from, to, place }));
     }
     lives
 }

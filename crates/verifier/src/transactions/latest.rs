@@ -23,9 +23,9 @@ impl Transactions {
         }
         keys.sort_unstable();
         keys.dedup();
-        let mut begun = HashSet::new();
+        let mut started = HashSet::new();
         let mut moments: Vec<Moment<'_>> =
-            order.iter().map(|event| (*event, &self.0[event], !begun.insert(event))).collect();
+            order.iter().map(|event| (*event, &self.0[event], !started.insert(event))).collect();
         let begin = |txn: &Txn| if matches!(txn.mode, Mode::Stale(_)) { 0 } else { txn.invoked };
         let end = |txn: &Txn| txn.returned.unwrap_or(u64::MAX);
         sweep(&keys, &moments, |txn| (begin(txn), end(txn)))?;

@@ -110,12 +110,12 @@ impl Positions {
         bounds: impl Fn(u32) -> (u64, u64),
         is_binding: bool,
     ) -> Self {
-        let none = Cause { from: NONE, label: NONE };
+        let nothing = Cause { from: NONE, label: NONE };
         let node = |(time, deadline)| Node {
             position: (time, 0),
             deadline,
-            timed_by: none,
-            moved_by: none,
+            timed_by: nothing,
+            moved_by: nothing,
             newest: NONE,
             is_queued: false,
         };
