@@ -12,9 +12,8 @@ use super::shape::{Api, Effect, Missing, Shape, Timeouts, Violation};
 use super::store::{Started, Store};
 
 const EVENT_NS: u64 = 100_000;
-/// The age of the state that stale reads see, in operations, and the number of those reads.
-const STALE_AGE: u64 = 100;
-const STALE_READS: u32 = 3;
+/// So many reads see the state of half their time.
+const STALE_READS: u32 = 20;
 /// The operations between a timeout and its late effect.
 const LATE_BY: u64 = 50;
 
@@ -160,7 +159,7 @@ impl Run<'_> {
         let Some((violation, percent)) = self.shape.violation else { return };
         let at = self.count * percent / 100;
         match violation {
-            Violation::StaleReads if self.begun + STALE_AGE == at => {
+            Violation::StaleReads if self.begun == at / 2 => {
                 self.store.stale.0 = self.store.state.clone();
             }
             _ if self.begun != at => {}

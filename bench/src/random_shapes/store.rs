@@ -111,7 +111,7 @@ impl Store {
             let mut values = writes.get(key).or(state.get(key)).cloned().unwrap_or_default();
             match step {
                 Step::Read(_) | Step::ReadLocked(_) if self.has_lists => {
-                    seen.push(Seen::List(values))
+                    seen.push(Seen::List(values));
                 }
                 Step::Read(_) | Step::ReadLocked(_) => seen.push(Seen::Value(values.pop())),
                 Step::Scan(scan) => seen.push(Seen::Pairs(pairs(state, writes, scan))),

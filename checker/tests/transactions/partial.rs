@@ -99,7 +99,7 @@ fn removing_timestamps_never_decides_more() {
     assert!(unknown > 0 && weakened > 0, "{unknown} are unknown, and {weakened} became valid");
 }
 
-/// A committed transaction of one step on the first key.
+/// A committed transaction of one step on the second key, or of one scan from the first.
 fn one(span: (u64, u64), act: Act, saw: &[u8]) -> Made {
     Made {
         invoke: span.0,
@@ -108,7 +108,7 @@ fn one(span: (u64, u64), act: Act, saw: &[u8]) -> Made {
         is_pessimistic: false,
         is_latest: act == Act::Read,
         stale: None,
-        steps: vec![(0, act, State(saw.to_vec()))],
+        steps: vec![(usize::from(!matches!(act, Act::Scan { .. })), act, State(saw.to_vec()))],
         start_ts: None,
         commit_ts: None,
     }
