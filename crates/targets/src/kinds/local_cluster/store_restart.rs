@@ -69,14 +69,18 @@ fn await_launched(
         }
         Some(Err(status)) => store.died(status),
         None => {
+            let earlier = store.by_itself.len();
             process.kill();
             store.killed();
-            launcher.close(store.number);
-            let (name, log) = (&store.name, store.log.display());
-            return Err(UnderTestError::Process(format!(
-                "{name} was not ready within {} s after PD; its log is {log}",
-                within.as_secs()
-            )));
+            // A real store can hang after its FATAL record, which is then the finding.
+            if store.by_itself.len() == earlier {
+                launcher.close(store.number);
+                let (name, log) = (&store.name, store.log.display());
+                return Err(UnderTestError::Process(format!(
+                    "{name} was not ready within {} s after PD; its log is {log}",
+                    within.as_secs()
+                )));
+            }
         }
     }
     launcher.close(store.number);
