@@ -26,6 +26,8 @@ const BUGS: [(&str, &str, &[u32]); 7] = [
     ("zeta", "fixed", &[1]),
     (KNOWN, "ongoing", &[10, 11]),
 ];
+/// The bugs of the run `alpha`. Every other run has one.
+const OF_ONE_RUN: [&str; 3] = ["alpha", "gamma", KNOWN];
 /// The bugs that get a reproducer in the first night, and the night that proves each fixed.
 const FIXES: [(&str, u32); 2] = [("beta", 2), ("zeta", NIGHTS)];
 
@@ -46,7 +48,7 @@ fn run_with_every_bug(place: &Path) -> PathBuf {
     run
 }
 
-/// Writes the journal and the files of one night. An archive's contents are the name of its bug.
+/// Writes the journal and the files of one night. An archive's contents are the names of its bugs.
 fn write_night(shard: &Path, night: u32, report: &Path) {
     let version = format!("8.5.{night}");
     let began = format!("2026-{night:02}-01T02:00:00Z");
@@ -84,8 +86,9 @@ fn write_night(shard: &Path, night: u32, report: &Path) {
     lines.push(json!({"ended": warned}));
     for (name, ..) in BUGS.iter().filter(|(.., nights)| nights.contains(&night)) {
         let mut failed = row(name, if *name == KNOWN { "known" } else { "invalid" });
-        failed["findings"] = json!([found(name)]);
-        failed["archive"] = archive(name, name).into();
+        let bugs = if *name == "alpha" { &OF_ONE_RUN[..] } else { std::slice::from_ref(name) };
+        failed["findings"] = bugs.iter().copied().map(found).collect();
+        failed["archive"] = archive(name, &bugs.join(" ")).into();
         lines.push(json!({"ended": failed}));
     }
     for (name, proved) in FIXES.into_iter().filter(|(_, proved)| [1, *proved].contains(&night)) {
@@ -167,6 +170,7 @@ fn follow(
         ("night", "document.querySelector('.bug:has(:target) b')")
     };
     let text = text_of(browser, naming);
+    let text = text.lines().next().unwrap_or_default();
     assert!(kind != "report" || text.starts_with("This link leads to"), "{url}: {text}");
     let named: Vec<&str> = BUGS.iter().map(|bug| bug.0).filter(|bug| text.contains(bug)).collect();
     assert_eq!(named, [name], "{url}: {text}");
@@ -176,6 +180,7 @@ fn follow(
 /// `read` returns the contents at an address.
 fn follow_every_link(browser: &mut Browser, page: &str, read: &dyn Fn(&str) -> String) {
     browser.open(page, 1280, false);
+    let own_page = browser.evaluate("location.href").as_str().expect("an address").to_owned();
     let cards = BUGS.map(|(name, state, _)| {
         let card = format!("[...document.querySelectorAll('.bug')].find(it => it.querySelector('b').textContent.includes('{name}'))");
         assert_eq!(text_of(browser, &format!("{card}.querySelector('span')")), state, "{name}");
@@ -190,6 +195,13 @@ fn follow_every_link(browser: &mut Browser, page: &str, read: &dyn Fn(&str) -> S
         assert!(!read(&url).is_empty(), "{url}");
     }
     for (name, links) in cards {
+        let (relatives, links): (Vec<_>, Vec<_>) =
+            links.iter().partition(|url| url.starts_with(&own_page));
+        let relative = [("alpha", "gamma"), ("gamma", "alpha")].into_iter().find(|it| it.0 == name);
+        assert_eq!(relatives.len(), relative.iter().len(), "{name}: {relatives:?}");
+        for (url, (_, other)) in relatives.into_iter().zip(relative) {
+            follow(browser, url, other, read);
+        }
         let kinds: BTreeSet<_> = links.iter().map(|url| follow(browser, url, name, read)).collect();
         let mut expected = BTreeSet::from(["archive", "issue", "report"]);
         expected.extend((name != "alpha").then_some("night"));

@@ -51,7 +51,7 @@ pub fn prose(text: &str) -> String {
         if alike[0].0 {
             return part;
         }
-        let (code, punctuation) = part.split_at(part.trim_end_matches([',', ';', ':']).len());
+        let (code, punctuation) = part.split_at(part.trim_end_matches([',', ';', ':', '.']).len());
         literal(code, Place::Inline) + punctuation
     });
     parts.collect::<Vec<_>>().join(" ")
@@ -132,7 +132,7 @@ pub mod tests {
         let plain = "T1's write (at 2.5 s) on store-5 = 1,000 keys: lost at 2027-01-08T12:18:39Z.";
         assert_eq!(prose(plain), plain);
         assert_eq!(prose("to_commit [last 9], then"), "`to_commit [last 9]`, then");
-        for word in ["@name", "#1", "GH-1", "www.1a", "a.org", ":tada:x", "3f446cfa", "1."] {
+        for word in ["@name", "#1", "GH-1", "www.1a", "a.org", ":tada:x", "3f446cfa", "1)"] {
             assert_eq!(prose(&format!("{word} a")), format!("`{word}` a"));
         }
     }

@@ -215,7 +215,8 @@ fn baseline(baseline: &OnBaseline) -> String {
 
 /// Returns a paragraph that says where a command's file is, and the command for another machine.
 fn instructions(introduction: &str, command: &str, night: &str) -> [String; 2] {
-    let words = shlex::split(command).unwrap_or_default();
+    let words =
+        shlex::split(command).unwrap_or_else(|| command.split(' ').map(Into::into).collect());
     let mut introduction = vec![introduction.to_owned()];
     let mut portable = Vec::new();
     for (word, (flag, value)) in words.iter().zip(flag_values(&words)) {
@@ -269,7 +270,7 @@ fn file_name(path: &str) -> &str {
 
 /// Makes a sentence of each clause.
 fn sentences(clauses: &[String]) -> String {
-    let sentence = |clause: &String| prose(&capitalized(clause.trim_end_matches('.'))) + ".";
+    let sentence = |clause: &String| prose(&(capitalized(clause.trim_end_matches('.')) + "."));
     clauses.iter().map(sentence).collect::<Vec<_>>().join(" ")
 }
 
