@@ -36,7 +36,10 @@ use histories::{ReadError, ReadOptions, Source};
 use judge::{JudgeError, Judging, Listener, Verdict, diagnosis::chances::Chances};
 use plan::Plan;
 use run_directory::{OutputKind, RunDirectory};
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 pub use crate::terminal::failures::example;
 pub use explorer::{Focus, key_name};
@@ -127,11 +130,23 @@ pub fn assessed_with(
     {
         if is_unexplained {
             stored.explanations = again.explanations;
+        } else {
+            add_wrong_keys(&mut stored, &again);
         }
         stored.checked.transactions = again.checked.transactions;
         stored.evidence.transactions = again.evidence.transactions;
     }
     Ok(stored)
+}
+
+/// Earlier releases stored which transactions were wrong, but not on which of their keys.
+fn add_wrong_keys(stored: &mut Verdict, again: &Verdict) {
+    let found = again.explanations.iter().flat_map(|it| &it.protocol.wrong_transactions);
+    let keys: BTreeMap<u64, _> = found.map(|wrong| (wrong.operation, &wrong.key)).collect();
+    let wrong = stored.explanations.iter_mut().flat_map(|it| &mut it.protocol.wrong_transactions);
+    for wrong in wrong.filter(|wrong| wrong.key.is_none()) {
+        wrong.key = keys.get(&wrong.operation).and_then(|key| (*key).clone());
+    }
 }
 
 fn html(

@@ -1,19 +1,19 @@
 //! Pages of whole run directories.
 
-use super::{Focus, Gathered, assessed_with, html, title};
+use super::{Focus, Gathered, assessed, assessed_with, html, title};
 use run_directory::RunDirectory;
 use std::{fs, path::Path};
 
 /// A run with one of the histories of the corpus, which are all short.
-fn run_with(folder: &Path, history: &Path) -> RunDirectory {
+fn run_with(folder: &Path, history: &str) -> RunDirectory {
     let run = RunDirectory::at(folder.to_owned());
-    fs::copy(history, run.history()).expect("copied");
+    let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../histories");
+    fs::copy(corpus.join(history), run.history()).expect("copied");
     run
 }
 
 #[test]
 fn the_reading_of_the_check_gives_the_same_page_as_a_second_one() {
-    let corpus = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../histories");
     let folder = tempfile::tempdir().expect("a folder");
     for name in [
         "corpus/cas-chain.jsonl",
@@ -24,7 +24,7 @@ fn the_reading_of_the_check_gives_the_same_page_as_a_second_one() {
     ] {
         // A compressed history gets a collector of its own, and a short plain one the check's calls.
         for file in ["history.jsonl", "history.jsonl.zst"] {
-            let run = run_with(folder.path(), &corpus.join(name));
+            let run = run_with(folder.path(), name);
             let mut gathered = Gathered::of(Path::new(file));
             let judged = assessed_with(&run, &mut gathered).expect("a verdict");
             let page = |gathered| html(&run, Ok(&judged), &Focus::default(), gathered);
@@ -33,6 +33,17 @@ fn the_reading_of_the_check_gives_the_same_page_as_a_second_one() {
             assert!(page(gathered).expect("no second reading") == read_again, "{name}, {file}");
         }
     }
+}
+
+#[test]
+fn a_verdict_that_names_no_key_of_a_wrong_transaction_gets_it_from_the_history() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let run = run_with(folder.path(), "transactions/timestamps-old-read.jsonl");
+    let mut stored = assessed(&run).expect("a verdict");
+    let key = stored.explanations[0].protocol.wrong_transactions[0].key.take().expect("a key");
+    stored.write(&run.verdict(), judge::KeysListed::Remarkable).expect("written");
+    let read = assessed(&run).expect("a verdict");
+    assert_eq!(read.explanations[0].protocol.wrong_transactions[0].key, Some(key));
 }
 
 #[test]
