@@ -4,6 +4,7 @@
 //! time, each found in logarithmic time. A call is named by its *place* in the order of invocation.
 
 use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use crate::call::{Call, NEVER};
@@ -80,13 +81,38 @@ impl Covering {
 
     /// The covering calls from a place on.
     pub(crate) fn places_from(&self, place: usize) -> impl Iterator<Item = usize> {
-        let first = self.first_open_until(place, 0);
-        std::iter::successors(first, |previous| self.first_open_until(previous + 1, 0))
+        self.open_until(place, 0)
     }
 
-    /// The first covering call from a place on that did not return before a time.
-    pub(crate) fn first_open_until(&self, place: usize, time: u64) -> Option<usize> {
-        self.first(place, |returns| returns.latest >= time.max(1))
+    /// The covering calls from a place on that did not return before a time.
+    pub(crate) fn open_until(&self, place: usize, time: u64) -> impl Iterator<Item = usize> {
+        self.all(place, move |returns| returns.latest >= time.max(1))
+    }
+
+    /// The covering calls from a place on that returned before a time.
+    pub(crate) fn returned_before(&self, place: usize, time: u64) -> impl Iterator<Item = usize> {
+        self.all(place, move |returns| returns.earliest < time)
+    }
+
+    /// The covering calls among some places, the last to return first.
+    pub(crate) fn by_latest_return(&self, places: Range<usize>) -> impl Iterator<Item = usize> {
+        let entry = |node: usize| (self.nodes[node].latest, node);
+        let mut subtrees = BinaryHeap::new();
+        let (mut from, mut end) = (self.leaves() + places.start, self.leaves() + places.end);
+        while from < end {
+            subtrees.extend((from % 2 == 1).then(|| entry(from)));
+            subtrees.extend((end % 2 == 1).then(|| entry(end - 1)));
+            (from, end) = (from.div_ceil(2), end / 2);
+        }
+        std::iter::from_fn(move || {
+            loop {
+                let (_, node) = subtrees.pop().filter(|(latest, _)| *latest > 0)?;
+                if node >= self.leaves() {
+                    return Some(node - self.leaves());
+                }
+                subtrees.extend([entry(2 * node), entry(2 * node + 1)]);
+            }
+        })
     }
 
     /// The covering call that returned first, of those that were invoked after a time.
@@ -111,6 +137,11 @@ impl Covering {
             node = 2 * node + usize::from(is_covering(2 * node + 1));
         }
         Some(node - self.leaves())
+    }
+
+    /// The places from this one on that fit. Each is looked for only when it is asked for.
+    fn all(&self, mut place: usize, fits: impl Fn(Returns) -> bool) -> impl Iterator<Item = usize> {
+        std::iter::from_fn(move || self.first(place, &fits).inspect(|found| place = found + 1))
     }
 
     /// The first place from this one on that fits. A node must fit if one of its children does.

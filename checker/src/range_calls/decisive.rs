@@ -10,7 +10,9 @@
 //!
 //! 1. for each return of such a call, the scan and the delete that returned first among those
 //!    invoked after it;
-//! 2. every completed delete that was open at the invocation of such a call;
+//! 2. the completed deletes that were open at the invocation of such a call; of those that began
+//!    since the previous invocation, only the first to begin and the last to return, one of each for
+//!    every write;
 //! 3. of the other completed deletes, one for each such invocation, the earliest after it, but
 //!    never more for the invocations so far than there were writes;
 //! 4. the earliest deletes of unknown outcome, one for each write.
@@ -28,7 +30,8 @@
 //! which ends no life was invoked between L and d. If it is ordered after d, it can take d's
 //! moment. If it is ordered before the life, the whole life can move there. Once no such exchange
 //! is left, each delete outside (2) ends a life for as long as a life is waiting for one, and (3)
-//! counts at least those lives.
+//! counts at least those lives. Finally, a delete that (2) leaves out ends its life before or after
+//! that invocation, where one that began earlier or returned later is open too and ends no life.
 
 use super::covering::Covering;
 use crate::call::{ABSENT, Call, NEVER, NOTHING};
@@ -74,15 +77,22 @@ impl Lives {
         let mut next = 0;
         let mut writes = 0;
         let mut waiting = 0;
+        let open_max = self.invocations.iter().filter(|(_, is_write)| *is_write).count().max(1);
         for &(invoke, is_write) in self.invocations.iter().chain(&[(NEVER, false)]) {
             let end = deletes.place_after(invoke);
-            while next < end {
-                let open_until = if waiting > 0 { 0 } else { invoke };
-                let found = deletes.first_open_until(next, open_until);
-                let Some(place) = found.filter(|place| *place < end) else { break };
-                places.push(place);
-                waiting -= usize::from(deletes.call(place).finish < invoke);
-                next = place + 1;
+            if next < end {
+                let open = deletes.open_until(next, invoke).take_while(|place| *place < end);
+                let before = places.len();
+                places.extend(open.take(open_max));
+                if places.len() == before + open_max {
+                    let last = deletes.by_latest_return(places[places.len() - 1] + 1..end);
+                    let last = last.take_while(|place| deletes.call(*place).finish >= invoke);
+                    places.extend(last.take(open_max));
+                }
+                let before = places.len();
+                let over = deletes.returned_before(next, invoke).take_while(|place| *place < end);
+                places.extend(over.take(waiting));
+                waiting -= places.len() - before;
             }
             next = end;
             writes += usize::from(is_write);

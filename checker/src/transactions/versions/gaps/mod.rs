@@ -120,7 +120,6 @@ fn add_neighbours(scans: &Covering, mut span: Span, has_open_order: bool, found:
         span.from = before.map_or(span.from, |place| scans.call(place).invoke);
         span.to = after.map_or(span.to, |place| scans.call(place).finish);
     }
-    let first_open = scans.first_open_until(0, span.from);
-    let open = successors(first_open, |place| scans.first_open_until(place + 1, span.from));
+    let open = scans.open_until(0, span.from);
     found.extend(open.take_while(|place| scans.call(*place).invoke <= span.to).take(MEETING_MAX));
 }
