@@ -129,19 +129,23 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
         doubtful
     }
 
-    /// Tries the last of many deletes of unknown outcome. Returns true if it is needed.
+    /// Bisects many deletes of unknown outcome for the last one that is needed. Returns true if
+    /// there is one.
     fn finds_deletes_needed(&mut self) -> bool {
         let open = self.kept.iter().filter(|at| **at >= self.needed_until);
         let deletes: Vec<usize> =
             open.copied().filter(|at| is_unknown_delete(&self.all[*at])).collect();
-        let Some(&last) = deletes.last().filter(|_| deletes.len() > UNKNOWN_DELETES_MAX) else {
-            return false;
-        };
-        let is_needed = self.take_away(last..last + 1) == Fate::Needed;
-        if is_needed {
-            self.needed_until = last + 1;
+        let before = self.needed_until;
+        let mut untried = if deletes.len() > UNKNOWN_DELETES_MAX { &deletes[..] } else { &[] };
+        while let (earlier, &[middle, ref later @ ..]) = untried.split_at(untried.len() / 2) {
+            if self.take_away(middle..middle + 1) == Fate::Needed {
+                self.needed_until = middle + 1;
+                untried = later;
+            } else {
+                untried = earlier;
+            }
         }
-        is_needed
+        self.needed_until > before
     }
 
     /// Removes a range of all the calls, as far as they are left and not known to be needed.
@@ -273,6 +277,7 @@ mod tests {
         let mut calls: Vec<Call> = (0..5_000).map(delete).collect();
         calls.push(Call { expects: ANYTHING, writes: 1, ..read(5_000) });
         calls.extend([Call { expects: ABSENT, ..read(5_001) }, read(5_002), read(5_003)]);
+        calls.extend((5_004..6_000).map(delete));
         let judged = Cell::new(0);
         let judge = |calls: &[Call]| {
             judged.set(judged.get() + 1);
@@ -280,7 +285,7 @@ mod tests {
         };
         let (kept, is_minimal) = minimize(&calls, &calls, &judge);
         assert_eq!((kept.len(), is_minimal), (5_003, true));
-        assert!(judged.get() < 40, "{} judgements", judged.get());
+        assert!(judged.get() < 100, "{} judgements", judged.get());
     }
 
     #[test]
