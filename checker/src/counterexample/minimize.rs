@@ -10,22 +10,22 @@
 //! needed once stays needed. If two halves are needed together, the second is needed as soon as the
 //! first is gone. Only undecided calls are judged again.
 //!
-//! A read of absence may have seen any earlier delete of unknown outcome. So if one of these is
-//! needed, all earlier ones are, and a long history's thousands of them need no judgement each.
+//! One observer of absence may have seen any of thousands of deletes, and needs them all. So among
+//! many deletes the observers are minimized first, and the deletes that they need are never tried.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::support::supported;
-use crate::call::{ANYTHING, Call, PRESENT, UNLIKE, ValueId};
+use super::support::{deletes_seen_by, supported};
+use crate::call::{ABSENT, ANYTHING, Call, PRESENT, UNLIKE, ValueId};
 use crate::engine::Decision;
 
 /// The calls that may be judged in all: this many, and `JUDGED_TIMES` times those that were given.
 /// If thousands are needed, trying each of them would take quadratic time.
 const JUDGED_MIN: usize = 4_000_000;
 const JUDGED_TIMES: usize = 100;
-/// So few deletes of unknown outcome are judged like other calls.
-const UNKNOWN_DELETES_MAX: usize = 32;
+/// So few deletes are tried like other calls.
+const TRIED_DELETES_MAX: usize = 64;
 
 /// Removes the calls that are not needed: halves first, single calls in the end, until none can go.
 /// The given calls are [`supported`] by each other. Returns the calls that are left, and true if
@@ -36,7 +36,7 @@ pub(crate) fn minimize(
     judge: &impl Fn(&[Call]) -> Decision,
 ) -> (Vec<Call>, bool) {
     let mut rest = Rest::of(calls, whole, judge);
-    let mut doubtful = rest.halve();
+    let mut doubtful = rest.shrink();
     while !doubtful.is_empty() {
         let before = rest.kept.len();
         doubtful.retain(|at| rest.take_away(*at..*at + 1) == Fate::Doubtful);
@@ -55,7 +55,7 @@ pub(super) fn shrunk(
     judge: &impl Fn(&[Call]) -> Decision,
 ) -> Vec<Call> {
     let mut rest = Rest::of(calls, whole, judge);
-    rest.halve();
+    rest.shrink();
     rest.calls()
 }
 
@@ -75,8 +75,8 @@ struct Rest<'a, F> {
     all: &'a [Call],
     /// The places of those that are left.
     kept: Vec<usize>,
-    /// The deletes of unknown outcome before this place are needed.
-    needed_until: usize,
+    /// For each call: true if no attempt is made to remove it.
+    is_spared: Vec<bool>,
     whole: Vec<Call>,
     judge: &'a F,
     /// The number of calls that may still be judged.
@@ -87,25 +87,35 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
     fn of(all: &'a [Call], whole: &[Call], judge: &'a F) -> Self {
         let budget = JUDGED_MIN + JUDGED_TIMES * all.len();
         let kept = (0..all.len()).collect();
-        Self { all, kept, needed_until: 0, whole: relevant(all, whole), judge, budget }
+        let is_spared = vec![false; all.len()];
+        Self { all, kept, is_spared, whole: relevant(all, whole), judge, budget }
     }
 
     fn calls(&self) -> Vec<Call> {
         self.kept.iter().map(|at| self.all[*at]).collect()
     }
 
-    /// Takes away halves, their halves, and so on. Returns the single calls that are doubtful.
-    fn halve(&mut self) -> Vec<usize> {
+    /// Takes away what it can in one pass. Returns the single calls that are doubtful.
+    fn shrink(&mut self) -> Vec<usize> {
+        if self.all.iter().filter(|call| call.is_delete()).count() <= TRIED_DELETES_MAX {
+            // All calls together are needed, because without them no call is left.
+            return self.halve(Fate::Needed);
+        }
+        self.is_spared =
+            self.all.iter().map(|it| it.expects != ABSENT || it.writes == UNLIKE).collect();
+        let doubtful = BTreeSet::from_iter(self.halve(Fate::Doubtful));
+        let needed = self.kept.iter().filter(|at| !self.is_spared[**at] && !doubtful.contains(at));
+        let needed: Vec<Call> = needed.map(|at| self.all[*at]).collect();
+        self.is_spared = self.all.iter().map(deletes_seen_by(&needed, &self.calls())).collect();
+        self.halve(Fate::Doubtful)
+    }
+
+    /// Takes away halves, their halves, and so on, if this is the fate of all together. Returns the
+    /// single calls that are doubtful.
+    fn halve(&mut self, together: Fate) -> Vec<usize> {
         let mut doubtful = Vec::new();
-        // All calls together are needed, because without them no call is left.
-        let mut parts = vec![(0..self.all.len(), Fate::Needed)];
+        let mut parts = vec![(0..self.all.len(), together)];
         while !parts.is_empty() {
-            if self.finds_deletes_needed() {
-                // A part may have been needed only for them.
-                for (_, together) in &mut parts {
-                    *together = Fate::Doubtful;
-                }
-            }
             let mut smaller = Vec::new();
             for (part, together) in parts {
                 if part.len() == 1 {
@@ -129,38 +139,18 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
         doubtful
     }
 
-    /// Bisects many deletes of unknown outcome for the last one that is needed. Returns true if
-    /// there is one.
-    fn finds_deletes_needed(&mut self) -> bool {
-        let open = self.kept.iter().filter(|at| **at >= self.needed_until);
-        let deletes: Vec<usize> =
-            open.copied().filter(|at| is_unknown_delete(&self.all[*at])).collect();
-        let before = self.needed_until;
-        let mut untried = if deletes.len() > UNKNOWN_DELETES_MAX { &deletes[..] } else { &[] };
-        while let (earlier, &[middle, ref later @ ..]) = untried.split_at(untried.len() / 2) {
-            if self.take_away(middle..middle + 1) == Fate::Needed {
-                self.needed_until = middle + 1;
-                untried = later;
-            } else {
-                untried = earlier;
-            }
-        }
-        self.needed_until > before
-    }
-
-    /// Removes a range of all the calls, as far as they are left and not known to be needed.
+    /// Removes a range of all the calls, as far as they are left and not spared.
     fn take_away(&mut self, range: Range<usize>) -> Fate {
         let begin = self.kept.partition_point(|at| *at < range.start);
         let end = self.kept.partition_point(|at| *at < range.end);
-        let is_needed =
-            |at: &&usize| **at < self.needed_until && is_unknown_delete(&self.all[**at]);
-        let needed: Vec<usize> = self.kept[begin..end].iter().filter(is_needed).copied().collect();
-        if begin + needed.len() == end {
+        let spared = self.kept[begin..end].iter().copied().filter(|at| self.is_spared[*at]);
+        let spared: Vec<usize> = spared.collect();
+        if begin + spared.len() == end {
             return Fate::Gone;
         }
         let Some(budget) = self.budget.checked_sub(self.kept.len()) else { return Fate::Doubtful };
         self.budget = budget;
-        let places = || self.kept[..begin].iter().chain(&needed).chain(&self.kept[end..]);
+        let places = || self.kept[..begin].iter().chain(&spared).chain(&self.kept[end..]);
         let rest: Vec<Call> = places().map(|at| self.all[*at]).collect();
         // No call needs a read, so without reads the rest stays supported.
         let are_reads = self.kept[begin..end].iter().all(|at| self.all[*at].is_read());
@@ -179,10 +169,6 @@ impl<'a, F: Fn(&[Call]) -> Decision> Rest<'a, F> {
             }
         }
     }
-}
-
-fn is_unknown_delete(call: &Call) -> bool {
-    call.is_unknown() && call.is_delete()
 }
 
 /// Returns the calls without a range of them, and without the calls that may have observed the
@@ -213,7 +199,7 @@ mod tests {
     use std::cell::Cell;
 
     use super::*;
-    use crate::call::{ABSENT, NEVER, NOTHING};
+    use crate::call::{NEVER, NOTHING};
     use crate::verdict::Undecided;
 
     fn read(event: u32) -> Call {
@@ -271,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn deletes_of_unknown_outcome_are_needed_together() {
+    fn the_deletes_that_a_read_may_have_seen_are_needed_together() {
         let delete =
             |event| Call { finish: NEVER, expects: ANYTHING, writes: ABSENT, ..read(event) };
         let mut calls: Vec<Call> = (0..5_000).map(delete).collect();

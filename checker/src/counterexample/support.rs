@@ -25,11 +25,7 @@ use crate::presence::Latest;
 pub(crate) fn supported(mut part: Vec<Call>, whole: &[Call]) -> Vec<Call> {
     loop {
         let lacking = Lacking::of(&part, whole);
-        let between = Latest::of(
-            part.iter()
-                .filter(|call| !call.is_read() && !call.is_unknown())
-                .map(|call| (call.finish, call.invoke)),
-        );
+        let between = known_writes(&part);
         let length = part.len();
         let first_written = first_written(&part);
         part.retain(|call| {
@@ -44,6 +40,20 @@ pub(crate) fn supported(mut part: Vec<Call>, whole: &[Call]) -> Vec<Call> {
             return part;
         }
     }
+}
+
+/// Returns a test for the deletes without which a part would lose one of these observers of absence.
+pub(super) fn deletes_seen_by(observers: &[Call], part: &[Call]) -> impl Fn(&Call) -> bool + use<> {
+    let between = known_writes(part);
+    let since = |observer: &Call| between.among(|finish| finish < observer.invoke).unwrap_or(0);
+    let spans = Latest::of(observers.iter().map(|observer| (since(observer), observer.finish)));
+    move |call| call.is_delete() && spans.among(|since| since <= call.finish) >= Some(call.invoke)
+}
+
+/// The invocations of a part's writes of known outcome, by their returns.
+fn known_writes(part: &[Call]) -> Latest {
+    let writes = part.iter().filter(|call| !call.is_read() && !call.is_unknown());
+    Latest::of(writes.map(|call| (call.finish, call.invoke)))
 }
 
 /// The invocation of the first write of each value.
