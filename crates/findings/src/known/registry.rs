@@ -1232,6 +1232,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         severity: WrongData,
         affected: TIKV,
         upstream: Some("https://github.com/tikv/tikv/issues/20461"),
+        workaround: Some("Stop TiKV before suspending its machine, or use a leader lease of 0s"),
         needs: &[Traced("a pause that stops the monotonic clock")],
         matcher: TRACED,
         ..BLANK

@@ -6,17 +6,19 @@
 
 use super::Verdict;
 use crate::{
-    Warning,
+    OPERATIONS, Warning,
     checks::{admin, majority},
     measurements::traffic::awake::Suspensions,
 };
+use checker::{Timestamps, Validity};
 use findings::{Finding, Severity};
 use liveness::Liveness;
 use std::collections::BTreeSet;
 use text::words::seconds;
 
 /// The checks whose warnings are derived.
-const DERIVED: [&str; 4] = [Warning::LIVENESS, admin::NAME, majority::NAME, Warning::SUSPENSIONS];
+const DERIVED: [&str; 5] =
+    [OPERATIONS, Warning::LIVENESS, admin::NAME, majority::NAME, Warning::SUSPENSIONS];
 
 impl Verdict {
     /// The warnings that the checks returned.
@@ -29,6 +31,7 @@ impl Verdict {
         let mut all = self.reports.liveness.as_ref().map_or_default(of_liveness);
         all.extend(self.returned_warnings().cloned());
         all.extend(self.findings.iter().filter_map(of_lost_change));
+        all.extend(of_unused_timestamps(self));
         all.extend(of_majority(self));
         all.extend(of_suspensions(self));
         self.warnings.clear();
@@ -76,6 +79,16 @@ fn is_permitted_loss(finding: &Finding) -> bool {
     let is_mildest_of_admin = finding.check == admin::NAME && finding.severity == Severity::Leak;
     let is_of_unsplit_run = finding.part.is_none();
     is_mildest_of_admin && is_of_unsplit_run
+}
+
+/// Warns if the transactions are valid only as far as their responses show.
+fn of_unused_timestamps(verdict: &Verdict) -> Option<Warning> {
+    let checked = verdict.checked.transactions.as_ref()?;
+    let sentence = "the responses are valid, but the search for an order that also fits their \
+                    timestamps exceeded its budget";
+    let advice = "record the timestamps of every transaction, which makes a search unnecessary";
+    (checked.validity == Validity::Valid && checked.timestamps == Timestamps::Unused)
+        .then(|| Warning::new(OPERATIONS, "timestamps not checked", sentence, advice))
 }
 
 /// Warns of requests that succeeded while their region may have lacked a majority.
