@@ -293,6 +293,10 @@ pub const FIRST_PASS: &[Batch] = &[
         )],
     },
     Batch {
+        setup: Setup { fault_ms: Some(4_000), ..SMALL },
+        probes: &[probe("vm-pauses", 20, loads::RAW_OLD_ROUTES, "pause-vm")],
+    },
+    Batch {
         setup: SMALL,
         probes: &[probe("clocks", 20, loads::RAW_CONTENDED, "clock-jump,clock-skew,cpu-pressure")],
     },

@@ -60,6 +60,7 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("hung-backup", "Checkpoints after uploads that hang"),
     ("deleted-keys", "Deleted keys on every replica, under slow GC and snapshots"),
     ("pd-restarts", "Requests to a member of PD that is starting"),
+    ("vm-pauses", "Leases after the pause of a virtual machine"),
     ("ttl", "Expiry of raw values"),
     ("ttl-cas", "CAS of expired values"),
     ("raft-api-v2", "API V2 and its change feed under Raft faults"),

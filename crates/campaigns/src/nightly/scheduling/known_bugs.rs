@@ -155,8 +155,16 @@ mod tests {
         let tikv = |version| Build::reported("tikv", version, "53f21a71");
         for (programs, expected) in [
             (vec![release.clone(), Build::reported("pd", "v8.5.7", "6dce4a68")], ""),
-            (vec![release.clone(), pd("v9.0.0-beta.2.pre-483-gbce57a87")], ""),
-            (vec![release, pd("v9.0.0-beta.2.pre-748-gbce57a87")], "pd-leveldb-manifest"),
+            (vec![release.clone(), pd("v9.0.0-beta.2.pre-482-gbce57a87")], ""),
+            (
+                vec![release.clone(), pd("v9.0.0-beta.2.pre-483-gbce57a87")],
+                "pd-forgets-store-limit",
+            ),
+            (
+                vec![release, pd("v9.0.0-beta.2.pre-748-gbce57a87")],
+                "pd-leveldb-manifest pd-raw-resource-group pd-negative-hot-history \
+                 pd-forgets-store-limit",
+            ),
             (vec![tikv("")], ""),
             (vec![tikv("8.5.9")], "shared-lock-on-primary"),
             (

@@ -54,6 +54,7 @@ pub(super) fn of_recovery(client: &str, recovery: &Recovery, recorded_ns: u64) -
     let what = format!("{what} for {waited_s} s, while the tester's own client was served");
     let finding = Finding::new(Kind::Stall, NAME, format!("{client} {verb}"))
         .distinguished_by(NAME)
+        .at(Some(recorded_ns))
         .shown_by([what].into_iter().chain(error).collect());
     let length_ns = waited_s.saturating_mul(1_000_000_000);
     Some(Claim::new(finding, [Premise::waited(length_ns, recorded_ns)]))

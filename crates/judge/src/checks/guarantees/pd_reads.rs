@@ -80,7 +80,7 @@ pub(crate) mod tests {
 
     pub(crate) fn known_panic(bug: &str) -> Vec<Value> {
         let (_, page, parts) = KNOWN.iter().find(|it| it.0 == bug).expect(bug);
-        reads(true, &json!({ *page: format!("PANIC: {}", parts.join("\n")) }))
+        reads(true, &json!({ *page: format!("PANIC: {}\n{}", super::NIL, parts.join("\n")) }))
     }
 
     /// Returns the known bug of each finding of these events, after a fault of this name.
