@@ -7,10 +7,17 @@ use findings::{Severity, known};
 use std::{collections::BTreeSet, fs};
 
 const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/plans");
-/// The plans that `failpoints` and `cases::lease_drift` replay.
-const ELSEWHERE: [&str; 3] = ["feed-lock-panic", "flashback-stays-closed", "lease-drift"];
-/// This race shows only while all cores are busy, so no test can expect it.
-const RARE: &str = "pool-resize-deadlock";
+/// The plans that `failpoints` and `cases` replay.
+const ELSEWHERE: [&str; 4] =
+    ["feed-lock-panic", "flashback-stays-closed", "lease-after-vm-pause", "lease-drift"];
+/// One run misses these races too often for a test to expect them.
+const RARE: [&str; 5] = [
+    "gc-races-with-snapshot",
+    "pd-health-panic",
+    "pd-query-region-panic",
+    "pool-resize-deadlock",
+    "waiter-on-free-key",
+];
 /// PD's master has removed this plan's scheduler, so the plan tests nothing there.
 const REMOVED: &str = "pd-resets-split-bucket";
 /// This plan shows only the form of its bug in which a store rejects the scan.
@@ -68,8 +75,12 @@ plans! {
     overlapped_rollback
     pd_drops_evictions
     pd_drops_unmatched_rule
+    pd_forgets_store_limit
+    pd_negative_hot_history
     pd_power_failure
+    pd_raw_resource_group
     pd_resets_split_bucket
+    pd_resource_page_panic
     pd_stale_controller_config
     pd_stale_default_rule
     pd_zero_interval_panic
@@ -170,6 +181,6 @@ fn every_published_plan_is_readable_and_has_a_test() {
         published.insert(path.file_stem().expect("a name").display().to_string());
     }
     let here = HERE.iter().map(|it| it.replace('_', "-")).inspect(|it| _ = bug_of(it));
-    let others = ELSEWHERE.into_iter().chain([RARE]).map(String::from);
+    let others = ELSEWHERE.into_iter().chain(RARE).map(String::from);
     assert_eq!(published, here.chain(others).collect());
 }

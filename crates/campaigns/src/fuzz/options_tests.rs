@@ -20,10 +20,11 @@ const PARTS: [(&str, &str); 5] = [
 ];
 
 /// The options that only the probes of the sweep vary. Random plans vary the others.
-const SWEPT: [&str; 7] = [
+const SWEPT: [&str; 8] = [
     "/liveness/checks",
     "/liveness/idle-regions",
     "/liveness/keep-operators",
+    "/nemesis/polls-pd",
     "/workload/boundary-values",
     "/workload/change-feed",
     "/workload/read-paths",

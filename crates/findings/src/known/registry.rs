@@ -1349,7 +1349,7 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
             ..PD
         },
         upstream: Some("https://github.com/tikv/pd/issues/10898"),
-        workaround: Some("Set the limit again after adding a store"),
+        workaround: Some("Repeat the command after adding a store"),
         needs: &[Traced("a limit for all stores, a restart of PD and a new store")],
         matcher: TRACED,
         ..BLANK

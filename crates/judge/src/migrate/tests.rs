@@ -12,6 +12,12 @@ fn without(verdict: &Verdict, absent: &[&str]) -> Verdict {
     unversioned(fields).expect("a verdict")
 }
 
+/// A failure of each check, except those that no release with such verdicts had.
+fn failures_of_earlier_checks() -> impl Iterator<Item = Verdict> {
+    let is_later = |finding: &Finding| ["deleted-keys", "log-backup"].contains(&&*finding.check);
+    samples::failing().map(|run| run.assess()).filter(move |it| !it.findings.iter().any(is_later))
+}
+
 fn of(validity: Validity, reasons: &[&str]) -> Verdict {
     let reasons = reasons.iter().map(|reason| (*reason).to_owned()).collect();
     without(&Verdict { validity, reasons, ..Verdict::default() }, &["findings"])
@@ -50,7 +56,7 @@ fn a_known_bug_is_still_known_and_hides_no_gap() {
 
 #[test]
 fn the_failure_of_every_check_is_restored_from_its_sentences() {
-    for verdict in samples::failing().map(|run| run.assess()) {
+    for verdict in failures_of_earlier_checks() {
         let restored = without(&verdict, &["findings", "checks", "explanations", "keys-judged"]);
         assert_eq!((restored.result(), restored.failure()), (verdict.result(), verdict.failure()));
         assert_eq!(restored.keys_judged, verdict.keys_judged);
@@ -59,10 +65,8 @@ fn the_failure_of_every_check_is_restored_from_its_sentences() {
 
 #[test]
 fn copies_of_violations_are_no_results_of_a_scenario() {
-    let violated: Vec<Verdict> = samples::failing()
-        .map(|run| run.assess())
-        .filter(|verdict| verdict.has(Kind::Violation))
-        .collect();
+    let violated: Vec<Verdict> =
+        failures_of_earlier_checks().filter(|verdict| verdict.has(Kind::Violation)).collect();
     assert!(violated.len() >= 2);
     for mut verdict in violated {
         let said = verdict.of_kind(Kind::Violation).next().expect("a violation").reason();

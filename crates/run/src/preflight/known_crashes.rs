@@ -268,6 +268,12 @@ mod tests {
             "memory-engine-blocks-restart",
             "zero-blocks-restart",
             "pd-zero-interval-panic",
+            "pd-negative-hot-history",
+            "pd-raw-resource-group",
+            "pd-health-panic",
+            "pd-query-region-panic",
+            "pd-resource-page-panic",
+            "start-during-pd-election",
         ];
         let crashes = known::REGISTRY.iter().filter(|it| it.severity == findings::Severity::Crash);
         assert_eq!(

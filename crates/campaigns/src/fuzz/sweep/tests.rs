@@ -92,6 +92,11 @@ fn later_rounds_reach_every_fault_and_every_plan_can_be_read_again() {
         let space = Space { api_version, ..space(BinariesConfig::default()) };
         let mut kinds = BTreeSet::new();
         for step in steps(1, &space).take(if api_version.is_none() { 400 } else { 60 }) {
+            if api_version == Some(ApiVersion::V2) && step.probe.faults.contains("backup") {
+                let why = step.possible_plan(&space).expect("a step").expect_err("no tables");
+                assert!(why.contains("--api-version 1"), "{why}");
+                continue;
+            }
             let plan = plan_of(&step, &space);
             kinds.extend(plan.faults.iter().map(|scheduled| scheduled.fault.spec().basis().name));
             if step.cluster < 20 {

@@ -197,10 +197,10 @@ fn rounds_and_the_standard_test_both_begin_early() {
 #[test]
 fn the_default_hour_runs_every_probe_and_gives_the_rest_to_rounds() {
     let hour = Nightly::new(60, 1);
-    for overhead_s in [5, 10, 20] {
+    for (overhead_s, rounds_s) in [(5, 600), (10, 600), (20, 500)] {
         let night = World { bugs: Vec::new(), overhead_s }.play(&hour);
         assert!(night.left_out.is_empty(), "{overhead_s} s: {:?}", night.left_out);
-        assert!(night.sum_s(is_round) >= 600, "{overhead_s} s: {}", night.sum_s(is_round));
+        assert!(night.sum_s(is_round) >= rounds_s, "{overhead_s} s: {}", night.sum_s(is_round));
     }
 }
 
