@@ -451,18 +451,6 @@ mod tests {
                 &json!({ "fault": 0 }),
                 "16.1 s  killed store-1 and store-2 (followers of region 13)",
             ),
-            (
-                "resume",
-                &leader,
-                &json!({ "fault": 0, "clock_stopped_ms": 3_200 }),
-                "16.1 s  resumed store-4, whose clock stood still for 3.2 s",
-            ),
-            (
-                "start-backup-fault",
-                &json!({ "name": "hung-backup-storage" }),
-                &json!({}),
-                "16.1 s  the storage of the log backup hangs",
-            ),
             ("pause-pd", &json!({}), &json!({}), "16.1 s  paused PD"),
             (
                 "disk-error",
@@ -546,6 +534,21 @@ mod tests {
             assert_eq!(line(f, invoked.clone(), seen.clone()).as_deref(), Some(said));
         }
         assert_eq!(line("quiet", json!({}), json!({})), None);
+    }
+
+    #[test]
+    fn a_line_tells_of_a_stopped_clock_and_of_a_backups_storage() {
+        let (store, stopped) =
+            (json!({ "stores": [{ "id": 4 }] }), json!({ "clock_stopped_ms": 3_200 }));
+        assert_eq!(
+            line("resume", store, stopped).as_deref(),
+            Some("16.1 s  resumed store-4, whose clock stood still for 3.2 s")
+        );
+        let hang = json!({ "name": "hung-backup-storage" });
+        assert_eq!(
+            line("start-backup-fault", hang, json!({})).as_deref(),
+            Some("16.1 s  the storage of the log backup hangs")
+        );
     }
 
     #[test]
