@@ -26,7 +26,7 @@ use proptest::{
 };
 
 /// The generator's version: another generator draws other plans from the same seeds.
-pub const GENERATOR: u32 = 8;
+pub const GENERATOR: u32 = 7;
 /// The smallest age of the past that transactions read, milliseconds.
 pub const STALENESS_MS_MIN: u32 = 500;
 
