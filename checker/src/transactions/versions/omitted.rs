@@ -237,31 +237,43 @@ fn around_latest_reads(
         let Txn { invoke, finish, is_latest: true, .. } = recorded.all[read.txn as usize] else {
             continue;
         };
-        let at = (read.key, schedule.starts[read.txn as usize]);
-        let (earlier, later) = changes.split_at(changes.partition_point(|it| (it.0, it.1) < at));
-        let position =
-            |change: Option<&Change>| change.filter(|it| it.0 == read.key).map(|it| it.1);
-        let first_after = begun.among(|it| it < LAST - finish).map(|start| LAST - start);
-        let last_before = ended.among(|it| it < invoke);
-        let beyond =
-            [first_after.zip(position(earlier.last())), position(later.first()).zip(last_before)];
+        let (seen_change, next_change) =
+            changes_around(changes, read.key, schedule.starts[read.txn as usize]);
+        let first_later_scan = begun.among(|time| time < LAST - finish).map(|start| LAST - start);
+        let last_earlier_scan = ended.among(|time| time < invoke);
         let place = versions.accesses.lowering.place(read.key);
-        let beyond = beyond.into_iter().flatten().filter(|(from, to)| from < to);
-        lives.extend(beyond.map(|(from, to)| Life { from, to, place }));
+        for ends in [(first_later_scan, seen_change), (next_change, last_earlier_scan)] {
+            if let (Some(from), Some(to)) = ends
+                && from < to
+            {
+                lives.push(Life { from, to, place });
+            }
+        }
     }
     lives
+}
+
+/// The positions of a key's last change before a position, and of its next one.
+fn changes_around(changes: &[Change], key: u32, position: u64) -> (Option<u64>, Option<u64>) {
+    let count = changes.partition_point(|&(other, at, _)| (other, at) < (key, position));
+    let (earlier, later) = changes.split_at(count);
+    let own_position = |&(other, at, _): &Change| (other == key).then_some(at);
+    (earlier.last().and_then(own_position), later.first().and_then(own_position))
 }
 
 /// The keys that were found at a start timestamp of several transactions, as lives at that timestamp.
 fn in_shared_snapshots(recorded: &Recorded, versions: &Versions) -> Vec<Life> {
     let shared = recorded.shared_starts();
-    let reads = versions.accesses.reads.iter();
-    let found = reads
-        .filter(|read| !read.at_commit && ![Saw::Value(ABSENT), Saw::Unsaid].contains(&read.saw));
-    let lives = found.filter_map(|read| {
-        let ts = recorded.all[read.txn as usize].start_ts?;
-        let place = versions.accesses.lowering.place(read.key);
-        shared.binary_search(&ts).is_ok().then_some(Life { from: ts, to: ts, place })
-    });
-    lives.collect()
+    let mut lives = Vec::new();
+    for read in versions.accesses.reads.iter().filter(|read| !read.at_commit) {
+        let is_found = !matches!(read.saw, Saw::Value(ABSENT) | Saw::Unsaid);
+        if let Some(ts) = recorded.all[read.txn as usize].start_ts
+            && is_found
+            && shared.binary_search(&ts).is_ok()
+        {
+            let place = versions.accesses.lowering.place(read.key);
+            lives.push(Life { from: ts, to: ts, place });
+        }
+    }
+    lives
 }
