@@ -130,3 +130,35 @@ fn of_suspensions(verdict: &Verdict) -> Option<Warning> {
                   machine slept or ran out of memory";
     Some(Warning::new(Warning::SUSPENSIONS, "suspended", &sentence, advice))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use checker::TransactionsVerdict;
+
+    fn warnings(validity: Validity, timestamps: Timestamps) -> Vec<String> {
+        let mut verdict = Verdict::default();
+        verdict.checked.transactions = Some(TransactionsVerdict {
+            validity,
+            timestamps,
+            committed: 2,
+            keys: 1,
+            real_time: true,
+            more: 0,
+            anomalies: Vec::new(),
+            allowed: Vec::new(),
+            undecided: None,
+            limit: None,
+        });
+        verdict.derive_warnings();
+        verdict.warnings.into_iter().map(|warning| warning.name).collect()
+    }
+
+    #[test]
+    fn only_a_valid_history_whose_timestamps_went_unchecked_is_warned_of() {
+        assert_eq!(warnings(Validity::Valid, Timestamps::Unused), ["timestamps not checked"]);
+        assert!(warnings(Validity::Valid, Timestamps::Right).is_empty());
+        assert!(warnings(Validity::Valid, Timestamps::Absent).is_empty());
+        assert!(warnings(Validity::Invalid, Timestamps::Unused).is_empty());
+    }
+}
