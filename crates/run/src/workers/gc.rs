@@ -27,9 +27,11 @@ use workload::transactions::Draft;
 pub(crate) const RAW_TIMESTAMP_AGE: Duration = Duration::from_secs(3);
 /// The time between two compactions of raw keys.
 const COMPACT_EVERY: Duration = Duration::from_secs(3);
-/// The times between two compactions of commit records, on different stores. GC removes versions
-/// while a store compacts, so a snapshot can then bring back what its receiver has removed.
-const COMPACTION_PERIODS: [Duration; 2] = [Duration::from_secs(3), Duration::from_secs(40)];
+/// How often different stores compact their commit records. GC removes versions while a store
+/// compacts, so a snapshot can bring back what its receiver has removed, until the next time.
+const COMPACTION_PERIODS: [Duration; 2] = [Duration::from_secs(10), Duration::from_secs(40)];
+/// The first pass drops the versions that a delete hides, and the second hands the delete to GC.
+const COMPACTION_PASSES: usize = 2;
 /// The time between two rounds.
 const ROUND_EVERY: Duration = Duration::from_secs(1);
 /// The time limit of a round, and of each half of a long-running snapshot.
@@ -206,8 +208,10 @@ pub(crate) async fn compact_unevenly(
         let place = (config.seed % stores + number) % stores;
         loop {
             sleep(period).await;
-            // A store that is paused or down catches up later.
-            let _ = timeout(WITHIN, cluster.compact_commit_records(place as usize)).await;
+            for _ in 0..COMPACTION_PASSES {
+                // A store that is paused or down catches up later.
+                let _ = timeout(WITHIN, cluster.compact_commit_records(place as usize)).await;
+            }
         }
     });
     tokio::select! {
