@@ -113,6 +113,8 @@ cases! {
         "disk-error" "operation=write once=false length-ms=500" => "failed",
         "disk-error" "operation=sync once=true length-ms=500" => "failed",
         "disk-error" "operation=read once=false length-ms=500" => "failed",
+    ]
+    flipped_bits: "--workload register" [
         "flip-bit" "victim=leader" => "returned a flipped bit",
     ]
     disk_full: "--workload ycsb-a --value-bytes 20000" [

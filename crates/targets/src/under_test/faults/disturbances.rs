@@ -108,6 +108,10 @@ impl UnderTest {
                 return Ok(());
             }
             Disturbance::FlippedBit { store } => {
+                if !self.is_embedded {
+                    // A store that cannot compact may have sorted files all the same.
+                    let _ = self.compact_families(store).await;
+                }
                 self.disturb_disk_or_network(fault, &what).await?;
                 return self.restart(store).await.map(drop);
             }

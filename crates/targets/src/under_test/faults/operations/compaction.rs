@@ -40,15 +40,22 @@ impl UnderTest {
         .boxed()
     }
 
+    /// Has a store write all its data to sorted files.
+    pub(crate) async fn compact_families(&self, store: StoreId) -> Result<(), TargetError> {
+        let mut debug = self.debug_client(store)?;
+        for cf in COLUMN_FAMILIES {
+            compact_family(&mut debug, cf).await?;
+        }
+        Ok(())
+    }
+
     /// Compacts a store. Returns the result in words, if the workload's data is in new files.
     pub(super) async fn compact(&self, store: StoreId) -> Result<Option<String>, TargetError> {
         let mut debug = self.debug_client(store)?;
         let regions = self.regions().await?.into_iter().filter(|it| it.voters.contains(&store));
         let mut regions: Vec<RegionId> = regions.map(|it| it.id).take(REGIONS_MAX).collect();
         let before = sst_files(&mut debug, &mut regions).await?;
-        for cf in COLUMN_FAMILIES {
-            compact_family(&mut debug, cf).await?;
-        }
+        self.compact_families(store).await?;
         let after = sst_files(&mut debug, &mut regions).await?;
         let (removed, new) = (before.difference(&after).count(), after.difference(&before).count());
         Ok((new > 0).then(|| {
