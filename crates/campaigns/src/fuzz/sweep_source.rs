@@ -31,8 +31,8 @@ struct Scheduled {
 }
 
 /// Tests these fixes, and then runs the sweep on `jobs` clusters at once, or on as many as fit.
-/// The target must be real binaries. Named `probes` run once each; without any, the default ones take turns with rounds on a
-/// long-lived cluster.
+/// The target must be real binaries. Named `probes` run once each, and then again until the time
+/// limit, if there is one. Without any, the default ones take turns with rounds.
 pub fn run_sweep(
     fuzzing: &Fuzzing,
     jobs: Option<u32>,
@@ -100,6 +100,9 @@ impl Scheduled {
                 rounds.push(series);
             }
         }
+        if rounds.is_empty() && !probes.is_empty() && time_max.is_some() {
+            rounds.push(sweep.further_passes());
+        }
 
         let ms = time_max.unwrap_or(ENDLESS).min(ENDLESS).as_millis() as u64;
         // Which tests are shortened to the time left, instead of being skipped.
@@ -109,7 +112,7 @@ impl Scheduled {
         let demand = Demand {
             asked: jobs.map(|jobs| jobs as usize),
             is_tikv: true,
-            tests: if probes.is_empty() { usize::MAX } else { probes.len() },
+            tests: if probes.is_empty() || time_max.is_some() { usize::MAX } else { probes.len() },
         };
         jobs::choose(demand, |jobs| agenda.set_jobs(jobs));
         Ok(Self { space: sweep.space, agenda, impossible })

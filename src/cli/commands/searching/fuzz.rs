@@ -44,8 +44,8 @@ pub struct FuzzArgs {
     /// Measure on this many seeds how much sooner guided fuzzing finds each --defect
     #[arg(long, value_name = "SEEDS", hide = true, requires = "defect")]
     pub compare_guided: Option<u64>,
-    /// Run only these probes of the sweep, separated by commas; `rounds` tests one long-lived
-    /// cluster (--target binaries)
+    /// Run only these probes of the sweep, separated by commas: once, or repeatedly with --for;
+    /// `rounds` tests one long-lived cluster (--target binaries)
     #[arg(long, value_delimiter = ',', value_name = "NAME", hide_short_help = true)]
     #[arg(value_parser = clap::builder::PossibleValuesParser::new(probe_names()))]
     pub probe: Vec<String>,

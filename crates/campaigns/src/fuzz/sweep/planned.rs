@@ -88,6 +88,12 @@ impl Sweep {
         })
     }
 
+    /// Returns further passes through the probes, each with the next seed.
+    pub fn further_passes(&self) -> Series {
+        let planner = Arc::new(FurtherPasses(self.clone()));
+        Series { waiting: VecDeque::new(), planner: Some(planner), next_place: 0 }
+    }
+
     /// Returns a test on its target, or why there can be none.
     pub fn test(
         &self,
@@ -141,6 +147,26 @@ impl Planner for Sweep {
             .into_iter()
             .map(|it| it.test.map_err(|it| it.why))
             .collect())
+    }
+}
+
+/// Plans one group for each pass after the first.
+#[derive(Debug)]
+struct FurtherPasses(Sweep);
+
+impl Planner for FurtherPasses {
+    fn group(&self, place: u64) -> Result<Vec<Result<Test, String>>, CampaignError> {
+        let earlier_passes = place + 1;
+        let mut sweep = self.0.clone();
+        let earlier_steps = earlier_passes as usize * sweep.names.len();
+        sweep.seed = sweep.seed.wrapping_add(earlier_passes);
+        sweep.steps_max = sweep.steps_max.saturating_sub(earlier_steps);
+        let mut tests = Vec::new();
+        for mut test in sweep.first_pass()?.into_iter().filter_map(|probe| probe.test.ok()) {
+            test.cell.label = format!("{}.{}", test.cell.label, earlier_passes + 1);
+            tests.push(Ok(test));
+        }
+        Ok(tests)
     }
 }
 

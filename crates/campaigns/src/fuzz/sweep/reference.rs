@@ -11,7 +11,7 @@ const INTRODUCTION: &str = "\
 # Probes
 
 A *probe* is a short test that aims at one mechanism of TiKV. A [nightly run](nightly.md) begins with \
-those that its build has not had, and `fuzz --probe NAME` runs one.
+those that its build has not had, and `fuzz --probe NAME` runs one: once, or with new seeds until the limit of `--for`.
 The times exclude starting the cluster and checking. A time limit under four hours cuts those that \
 generate their own requests or faults, down to a quarter or to 20 s.
 ";

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     fuzz::Space,
-    ledger::{Ledger, Objection, Skip, Tally},
+    ledger::{Ledger, Objection, Record, Role, Skip, Tally},
 };
 use nemesis::FaultSpec;
 use plan::can_suffer;
@@ -30,11 +30,16 @@ pub struct Summary<'a> {
 
 impl<'a> Summary<'a> {
     fn has_run(&self, probe: &str) -> bool {
-        self.ledger.records().iter().any(|it| it.label == probe && it.runs > 0)
+        self.records_of(probe).any(|record| record.runs > 0)
     }
 
     fn has_verdict(&self, probe: &str) -> bool {
-        self.ledger.records().iter().any(|it| it.label == probe && it.outcome.is_verdict())
+        self.records_of(probe).any(|record| record.outcome.is_verdict())
+    }
+
+    fn records_of(&self, probe: &str) -> impl Iterator<Item = &Record> {
+        let role = Role::Probe { name: probe.into() };
+        self.ledger.records().iter().filter(move |record| record.step.role == role)
     }
 
     /// `elapsed` is the sum over all jobs.

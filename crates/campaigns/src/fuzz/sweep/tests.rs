@@ -64,6 +64,25 @@ fn a_retired_probe_runs_only_by_name_and_another_sends_its_operations() {
 }
 
 #[test]
+fn named_probes_are_repeated_with_new_seeds_until_the_last_step() {
+    let embedded = plan::config::TargetConfig::Embedded;
+    let space = Space { target: embedded, ..space(BinariesConfig::default()) };
+    let mut sweep = super::Sweep::new(1, &space, "");
+    sweep.names = vec!["raw-leases".into(), "raw-restarts".into()];
+    sweep.steps_max = 5;
+    let mut passes = sweep.further_passes();
+    while passes.planner.is_some() {
+        passes.plan_more(histories::Shard::default()).expect("planned");
+    }
+    let labels: Vec<_> = passes.planned().map(|test| &*test.cell.label).collect();
+    assert_eq!(labels, ["raw-leases.2", "raw-restarts.2", "raw-leases.3"]);
+
+    let first = sweep.first_pass().expect("planned").into_iter().flat_map(|probe| probe.test);
+    let all = first.chain(passes.planned().cloned());
+    assert_eq!(all.map(|test| test.cell.seed).collect::<BTreeSet<_>>().len(), 5);
+}
+
+#[test]
 fn every_fault_of_a_probe_exists() {
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
         for name in probe.faults.split(',').filter(|name| !name.is_empty()) {
