@@ -7,13 +7,13 @@ use super::{
     key_trace::{Blame, Wrong},
     oracle::{Views, Work},
     state,
-    sweep::Sweep,
+    sweep::{Candidates, Sweep},
     witness::Witness,
 };
 use crate::call::{ABSENT, ANYTHING, Call, NOTHING, UNLIKE, ValueId};
 
 /// The work that each wrong response adds for its allowed states, so that late ones get some too.
-const WORK_PER_RESPONSE: u64 = 1_000;
+const WORK_PER_RESPONSE: u64 = 300;
 
 struct Inquiry<'a> {
     sweep: &'a Sweep<'a>,
@@ -86,18 +86,7 @@ impl Inquiry<'_> {
             }
             whole
         };
-        // Reads are put back for as long as the view stays valid, the oldest first.
-        let all = doubtful(&view);
-        let (mut reads, mut open) = (Vec::new(), vec![(0, all.len())]);
-        while let Some((from, to)) = open.pop() {
-            if work.is_valid(&without(&view, &[&reads[..], &all[to..]].concat()))? {
-                continue;
-            }
-            match usize::midpoint(from, to) {
-                middle if middle == from => reads.extend(&all[from..to]),
-                middle => open.extend([(middle, to), (from, middle)]),
-            }
-        }
+        let reads = conflicting(&view, &doubtful(&view), work)?;
         let first = *reads.first()?;
         let seen = self.witness.and_then(|it| it.write_before(first));
         Some(Blame::Either { reads, assumed: seen.filter(|it| self.sweep.calls[*it].is_unknown()) })
@@ -105,11 +94,13 @@ impl Inquiry<'_> {
 
     fn add_allowed(&self, wrong: &mut Wrong, work: &Work) {
         let calls = self.sweep.calls;
-        let Some(mut candidates) = self.sweep.candidates(self.at, work) else { return };
+        let Some(Candidates { mut states, are_all }) = self.sweep.candidates(self.at, work) else {
+            return;
+        };
         let last = wrong.last_write.map(|it| calls[it].writes);
-        candidates.sort_by_key(|it| Some(it.0) != last);
-        wrong.is_allowed_exact = true;
-        for (value, writers) in candidates {
+        states.sort_by_key(|it| Some(it.0) != last);
+        wrong.is_allowed_exact = are_all;
+        for (value, writers) in states {
             match self.allows(value, &writers, work) {
                 Some(is_allowed) => wrong.allowed.extend(is_allowed.then_some(state(value))),
                 None => wrong.is_allowed_exact = false,
@@ -141,6 +132,29 @@ impl Inquiry<'_> {
         };
         view.iter().filter_map(changed).collect()
     }
+}
+
+/// Returns those of the doubtful reads that a view cannot have. They are put back for as long as it
+/// stays valid, the oldest first.
+fn conflicting(view: &[Call], doubtful: &[usize], work: &Work) -> Option<Vec<usize>> {
+    let index_at = |place: &usize| view[*place].event as usize;
+    let (all, mut kept): (Vec<usize>, Vec<usize>) =
+        (0..view.len()).partition(|place| doubtful.binary_search(&index_at(place)).is_ok());
+    let (mut reads, mut open) = (Vec::new(), vec![&all[..]]);
+    while let Some(added) = open.pop() {
+        let mut places = [&kept[..], added].concat();
+        places.sort_unstable();
+        let calls: Vec<Call> = places.iter().map(|place| view[*place]).collect();
+        if work.is_valid(&calls)? {
+            kept = places;
+        } else if added.len() <= 1 {
+            reads.extend(added.iter().map(index_at));
+        } else {
+            let (older, newer) = added.split_at(added.len() / 2);
+            open.extend([newer, older]);
+        }
+    }
+    Some(reads)
 }
 
 /// The indexes are sorted.

@@ -13,6 +13,17 @@ use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 use std::{cmp::Reverse, collections::BTreeMap};
 
+/// The most writes of unknown outcome whose values are tried for one response.
+const PENDING_MAX: usize = 16;
+
+/// The other states that a response may have had.
+pub(super) struct Candidates {
+    /// Each with the writes that can have left it. The latest come first.
+    pub states: Vec<(ValueId, Vec<usize>)>,
+    /// True if no further state is possible.
+    pub are_all: bool,
+}
+
 pub(super) struct Sweep<'a> {
     pub calls: &'a [Call],
     /// The completed calls, in the order of their responses.
@@ -141,18 +152,20 @@ impl<'a> Sweep<'a> {
             || writers.any(|it| self.calls[it.0].finish < read.invoke)
     }
 
-    /// A superset of the other states that a response may have had, each with the writes that can
-    /// have left it. The latest come first.
-    pub fn candidates(&self, at: usize, work: &Work) -> Option<Vec<(ValueId, Vec<usize>)>> {
+    /// `None` if the work is used up first.
+    pub fn candidates(&self, at: usize, work: &Work) -> Option<Candidates> {
         let (calls, call) = (self.calls, &self.calls[at]);
         let since = self.known_before(call).invoked.map(|it| calls[it].invoke);
         let completed = self.begun(ANYTHING, call);
         let completed = &completed[completed.partition_point(|it| Some(it.1) < since)..];
         let unknown = self.unknown.partition_point(|it| calls[*it].invoke <= call.finish);
         work.spend((completed.len() + unknown) / 16)?;
-        let mut open: Vec<usize> = completed.iter().map(|it| it.0).collect();
-        open.extend(&self.unknown[..unknown]);
-        open.retain(|it| *it != at && Some(self.there_by[*it]) >= since);
+        let is_open = |write: &usize| *write != at && Some(self.there_by[*write]) >= since;
+        let mut open: Vec<usize> = completed.iter().map(|it| it.0).filter(is_open).collect();
+        let mut pending = self.unknown[..unknown].iter().rev().copied().filter(is_open);
+        let latest: Vec<usize> = pending.by_ref().take(PENDING_MAX).collect();
+        let are_all = pending.next().is_none();
+        open.extend(latest.into_iter().rev());
         let mut states = BTreeMap::from_iter(since.is_none().then_some((ABSENT, Vec::new())));
         let mut before = usize::MAX;
         while open.len() < std::mem::replace(&mut before, open.len()) {
@@ -171,7 +184,7 @@ impl<'a> Sweep<'a> {
         states.retain(|it, _| call.step(*it).is_none() && !self.rules_out(*it, &read));
         let mut states = Vec::from_iter(states);
         states.sort_by_key(|it| Reverse(it.1.first().copied()));
-        Some(states)
+        Some(Candidates { states, are_all })
     }
 
     /// The first write of the value that a call found, even if it began later.

@@ -143,3 +143,20 @@ fn a_scan_and_a_read_at_the_maximum_timestamp_are_ordered_in_real_time() {
         }
     }
 }
+
+#[test]
+fn deletes_that_time_out_long_before_they_commit_take_few_steps_each() {
+    const COUNT: u64 = 1_000;
+    let timed_out =
+        |at| Made { fate: Fate::Unknown, ..one((2 * at, 2 * at + 1), Act::Delete, &[]) };
+    let mut all: Vec<Made> = (0..COUNT).map(timed_out).collect();
+    for round in 0..COUNT {
+        let at = 2 * COUNT + 4 * round;
+        all.push(one((at, at + 1), Act::Write(1), &[]));
+        all.push(Made { is_latest: false, ..one((at + 2, at + 3), Act::Read, &[]) });
+    }
+    let budget = Budget { configurations: 400 * COUNT, ..Budget::default() };
+    let options = Options { budget, ..Options::default() };
+    let history = collected(&History { all, lists: false }, 0);
+    assert_eq!(check(&history, &options).validity, Validity::Valid);
+}

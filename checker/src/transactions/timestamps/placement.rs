@@ -156,6 +156,8 @@ struct Search<'a> {
     level: usize,
     /// The placed writes, by key and position.
     writes: BTreeMap<(u32, Position, u32), ValueId>,
+    /// The other floating writes, by key, value and earliest position.
+    spare: BTreeSet<(u32, ValueId, Position, u32)>,
     /// The floating reads, by key and position.
     reads: BTreeSet<(u32, Position, u32)>,
     /// The reads that may be wrong, by time. Those that need a choice of a delete come last.
@@ -179,6 +181,7 @@ impl<'a> Search<'a> {
             levels: vec![Vec::new(); floating.len()],
             level: 0,
             writes: BTreeMap::new(),
+            spare: BTreeSet::new(),
             reads: BTreeSet::new(),
             unchecked: BTreeSet::new(),
             trail: Vec::new(),
@@ -186,6 +189,7 @@ impl<'a> Search<'a> {
         };
         for number in 0..floating.len() as u32 {
             search.index(number, true);
+            search.set_spare(number, true);
         }
         for (key, line) in (0..).zip(&timeline.lines) {
             for (at, fact) in line.facts.iter().enumerate() {
@@ -244,11 +248,26 @@ impl<'a> Search<'a> {
         }
     }
 
+    fn set_spare(&mut self, number: u32, is_spare: bool) {
+        let floating = &self.timeline.floating[number as usize];
+        for (key, value) in floating.values.iter().filter(|_| !floating.is_read) {
+            let entry = (*key, *value, floating.earliest, number);
+            if is_spare {
+                self.spare.insert(entry);
+            } else {
+                self.spare.remove(&entry);
+            }
+        }
+    }
+
     fn replace(&mut self, number: u32, slot: Slot) -> Slot {
         self.spend(1);
         self.index(number, false);
         let old = std::mem::replace(&mut self.slots[number as usize], slot);
         self.index(number, true);
+        if old.is_placed != slot.is_placed {
+            self.set_spare(number, !slot.is_placed);
+        }
         old
     }
 
@@ -307,6 +326,12 @@ impl<'a> Search<'a> {
         let [writers, late] = line.writers(value, latest);
         let older = writers.len().saturating_sub(RANKED_MAX);
         let mut recent: Vec<u32> = writers[older..].iter().map(|it| it.2).collect();
+        // Otherwise each read would go through all the writers that earlier reads have used up.
+        if older > 0 && recent.iter().all(|writer| self.slots[*writer as usize].is_placed) {
+            let mut spare =
+                self.spare.range((key, value, (0, 0), 0)..=(key, value, latest, u32::MAX));
+            recent.extend(spare.next_back().map(|(.., writer)| *writer));
+        }
         recent.sort_by_cached_key(|it| std::cmp::Reverse(self.misfit(*it, (first, latest))));
         let mut fixes: Vec<Fix> = recent.into_iter().map(Fix::Supply).collect();
         if let Some(writer) = last_writer {

@@ -257,6 +257,7 @@ impl Search {
     fn set_committed(&mut self, txn: Option<u32>, is_committed: bool) {
         if let Some(txn) = txn {
             self.is_committed[txn as usize] = is_committed;
+            self.suppliers.set_committed(txn, is_committed);
             self.positions.moved.push(commit(txn));
         }
     }
