@@ -3,7 +3,7 @@
 //! A crash's *signature* drops that data, because it must be equal in every run. That can leave a
 //! text which nobody recognises, so reports show this title instead.
 
-use findings::{Finding, Kind};
+use findings::{Finding, Kind, signature::split_quote};
 use text::words::shortened;
 
 /// With the source file, a title then fits the 120 characters of an issue's title in most cases.
@@ -11,12 +11,16 @@ const MESSAGE_MAX: usize = 80;
 
 /// Returns `None` for another finding, and for a crash that left no message.
 pub(super) fn of(finding: &Finding) -> Option<String> {
-    let is_of_server = finding.kind == Kind::Crash && finding.name.starts_with("server crash");
-    if !is_of_server {
+    if !finding.name.starts_with("server crash") {
         return None;
     }
     let (place, _) = finding.detail()?.split_once(": ")?;
-    let message = with_placeholders(finding.evidence.first()?.lines().next()?);
+    let line = finding.evidence.first()?.lines().next()?;
+    let message = with_placeholders(match finding.kind {
+        Kind::Crash => line,
+        Kind::Episode => split_quote(line).0,
+        _ => return None,
+    });
     Some(format!("server crash ({place}: {})", shortened(&message, MESSAGE_MAX)))
 }
 
@@ -55,5 +59,16 @@ mod tests {
             of(&crash.shown_by(vec![message.into()])).as_deref(),
             Some(r#"server crash (tikv a.rs: [region N] N is beyond "…", u64: N)"#)
         );
+    }
+
+    #[test]
+    fn a_crash_has_the_same_title_in_an_episode() {
+        let title = |kind, quote: &str| {
+            let crash = Finding::new(kind, "server crash", "").distinguished_by("tikv a.rs: bad");
+            of(&crash.shown_by(vec![quote.into()]))
+        };
+        let expected = Some("server crash (tikv a.rs: bad N)".to_owned());
+        assert_eq!(title(Kind::Crash, "bad 7"), expected);
+        assert_eq!(title(Kind::Episode, "bad 8 (/src/a.rs:12)"), expected);
     }
 }

@@ -53,7 +53,7 @@ pub fn caught_panic(status: u16, body: &str) -> Option<&str> {
 }
 
 /// Splits a quote into its message and its location.
-pub(crate) fn split_quote(quote: &str) -> (&str, Option<&str>) {
+pub fn split_quote(quote: &str) -> (&str, Option<&str>) {
     let is_location = |text: &str| {
         text.rsplit_once(':').is_some_and(|(file, line)| {
             file.contains('.') && !file.contains(": ") && line.parse::<u32>().is_ok()

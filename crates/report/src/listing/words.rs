@@ -6,8 +6,8 @@ use evidence::{
     records::{audit::AuditRecord, membership::MembershipRecord},
 };
 use histories::{
-    Answer, AnswerRef, Committed, EventRef, FaultEvent, Key, Operation, OperationRef, OutcomeRef,
-    StepKind, Transaction, WhatRef,
+    Answer, AnswerRef, Committed, EventRef, FaultEvent, Key, Mode, Operation, OperationRef,
+    OutcomeRef, StepKind, Transaction, WhatRef,
     fault::field::{self, StoreRole},
     jsonl::Text,
     transaction::{Seen, Step},
@@ -154,6 +154,12 @@ impl Words<'_> {
         answer: Option<&Committed>,
     ) -> Option<()> {
         request.steps.iter().find(|step| self.concerns(step))?;
+        // These modes change what a read may return.
+        match request.mode {
+            Mode::Stale(ms) => _ = write!(out, "(up to {ms} ms stale) "),
+            Mode::Latest => out.push_str("(at the maximum timestamp) "),
+            Mode::Optimistic | Mode::Pessimistic => {}
+        }
         let is_short = request.steps.len() <= STEPS_MAX;
         let mut shown = 0;
         for (step, seen) in request.steps_seen(answer) {
@@ -339,6 +345,24 @@ fn effects(step: &FaultEvent) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use super::{Mode, Step, Transaction, Words};
+
+    #[test]
+    fn a_read_of_the_past_says_so() {
+        let words = |mode| {
+            let steps = vec![Step::Read(b"k".into())];
+            let mut out = String::new();
+            Words { key: None }.steps(
+                &mut out,
+                &Transaction { mode, steps, ..Transaction::default() },
+                None,
+            );
+            out
+        };
+        assert_eq!(words(Mode::Optimistic), "r k");
+        assert_eq!(words(Mode::Stale(500)), "(up to 500 ms stale) r k");
+    }
+
     #[test]
     fn a_time_is_written_as_everywhere_else() {
         for ns in [0, 499, 500, 1_000_000, 999_999_500, 17_000_042_000, u64::MAX] {

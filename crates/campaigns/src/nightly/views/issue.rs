@@ -74,7 +74,11 @@ fn title(BugView { found, diagnosis, .. }: &BugView) -> String {
 
 fn failure(BugView { found, symptoms, .. }: &BugView) -> String {
     let what = found.what.as_ref().unwrap_or(&found.reason);
-    let mut clauses = vec![format!("in a test by jepsen-tikv, {what}")];
+    // All that an episode says of a crash is the server's message.
+    let is_message =
+        found.identity.has_kind(Kind::Episode) && found.title.starts_with("server crash (");
+    let introduction = if is_message { "a server crashed with this message: " } else { "" };
+    let mut clauses = vec![format!("in a test by jepsen-tikv, {introduction}{what}")];
     clauses.extend(found.why.clone());
     if !symptoms.is_empty() {
         let names: Vec<String> = symptoms.values().cloned().collect();
