@@ -156,7 +156,8 @@ fn files_beyond_a_limit_are_rejected_with_its_name() {
     let transaction = operation("txn", "[[:r 1]]", "[[:r 1 nil]]");
     let endless = check_parts(&["ulimit=1048576"], &[(&transaction, 100_000_000)]);
     assert_reports(endless, MALFORMED, "the memory limit");
+    let calls = write + &operation("read", "nil", "1");
     let ignored =
-        [("{:process 1, :type :info, :debug [", 1), ("1 ", 50 << 20), ("]}", 1), (&write, 1)];
+        [("{:process 1, :type :info, :debug [", 1), ("1 ", 50 << 20), ("]}", 1), (&calls, 1)];
     assert_reports(check_parts(&[], &ignored), 0, "VALID");
 }
