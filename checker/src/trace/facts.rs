@@ -98,7 +98,7 @@ impl Inquiry<'_> {
             return;
         };
         let last = wrong.last_write.map(|it| calls[it].writes);
-        states.sort_by_key(|it| Some(it.0) != last);
+        states.sort_by_key(|(value, _)| Some(*value) != last);
         wrong.is_allowed_exact = are_all;
         for (value, writers) in states {
             match self.allows(value, &writers, work) {
@@ -140,7 +140,8 @@ fn conflicting(view: &[Call], doubtful: &[usize], work: &Work) -> Option<Vec<usi
     let index_at = |place: &usize| view[*place].event as usize;
     let (all, mut kept): (Vec<usize>, Vec<usize>) =
         (0..view.len()).partition(|place| doubtful.binary_search(&index_at(place)).is_ok());
-    let (mut reads, mut open) = (Vec::new(), vec![&all[..]]);
+    let mut reads = Vec::new();
+    let mut open = vec![&all[..]];
     while let Some(added) = open.pop() {
         let mut places = [&kept[..], added].concat();
         places.sort_unstable();

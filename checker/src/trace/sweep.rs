@@ -161,7 +161,8 @@ impl<'a> Sweep<'a> {
         let unknown = self.unknown.partition_point(|it| calls[*it].invoke <= call.finish);
         work.spend((completed.len() + unknown) / 16)?;
         let is_open = |write: &usize| *write != at && Some(self.there_by[*write]) >= since;
-        let mut open: Vec<usize> = completed.iter().map(|it| it.0).filter(is_open).collect();
+        let mut open: Vec<usize> =
+            completed.iter().map(|(write, _)| *write).filter(is_open).collect();
         let mut pending = self.unknown[..unknown].iter().rev().copied().filter(is_open);
         let latest: Vec<usize> = pending.by_ref().take(PENDING_MAX).collect();
         let are_all = pending.next().is_none();

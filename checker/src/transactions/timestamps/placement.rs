@@ -250,7 +250,10 @@ impl<'a> Search<'a> {
 
     fn set_spare(&mut self, number: u32, is_spare: bool) {
         let floating = &self.timeline.floating[number as usize];
-        for (key, value) in floating.values.iter().filter(|_| !floating.is_read) {
+        if floating.is_read {
+            return;
+        }
+        for (key, value) in &floating.values {
             let entry = (*key, *value, floating.earliest, number);
             if is_spare {
                 self.spare.insert(entry);

@@ -86,9 +86,11 @@ impl Suppliers {
             if positions.is_binding { (since, positions.deadline(read.node)) } else { (0, NEVER) };
         let places = [false, true].map(|is_unknown| {
             let group = (read.key(), read.value, is_unknown);
-            let after =
-                |time| self.all.partition_point(|it| (it.group, it.earliest) <= (group, time));
-            let first = self.all.partition_point(|it| (it.group, it.reach) < (group, since));
+            let after = |time| {
+                self.all.partition_point(|write| (write.group, write.earliest) <= (group, time))
+            };
+            let first =
+                self.all.partition_point(|write| (write.group, write.reach) < (group, since));
             let end = after(until).max(first);
             let middle = after(positions.time(read.node)).clamp(first, end);
             [first as u32..middle as u32, middle as u32..end as u32]
