@@ -66,6 +66,8 @@ pub struct Collector {
     /// The part of the keys that this reading is restricted to.
     shard: Shard,
     ignores_sessions: bool,
+    /// True while no call may be settled.
+    keeps_calls: bool,
 }
 
 /// Decides when the next round of settling is due.
@@ -173,6 +175,11 @@ impl Collector {
             settling.steps_next = usize::MAX;
         }
         self
+    }
+
+    /// Suspends or resumes the settling of calls, for a caller that needs all of them afterwards.
+    pub fn keep_calls(&mut self, keeps_calls: bool) {
+        self.keeps_calls = keeps_calls;
     }
 
     /// An empty history of these keys only, for a second reading.
@@ -294,8 +301,8 @@ impl Collector {
     fn settle_in_time(&mut self) {
         let Some(settling) = &mut self.settling else { return };
         let transactions = &mut self.history.transactions;
-        let (are_calls_due, are_steps_due) =
-            (settling.held >= settling.held_next, transactions.held() >= settling.steps_next);
+        let are_calls_due = !self.keeps_calls && settling.held >= settling.held_next;
+        let are_steps_due = transactions.held() >= settling.steps_next;
         if !are_calls_due && !are_steps_due {
             return;
         }

@@ -47,6 +47,20 @@ fn either_of_two_successful_swaps_may_be_read_afterwards() {
     }
 }
 
+#[test]
+fn only_the_latest_pending_writes_are_candidates_and_then_there_may_be_more() {
+    for (pending, oldest, are_all) in [(16, 1, true), (20, 5, false)] {
+        let puts = (1..=pending).map(|value| call(value.into(), NEVER, ANYTHING, value));
+        let unwritten = call(30, 31, 99, NOTHING);
+        let calls: Vec<Call> = puts.chain([unwritten]).collect();
+        let work = Work::of(1_000_000);
+        let found = Sweep::of(&calls, &[]).candidates(calls.len() - 1, &work).expect("enough work");
+        let values: Vec<u32> = found.states.iter().map(|(value, _)| *value).collect();
+        let expected: Vec<u32> = (oldest..=pending).rev().chain([ABSENT]).collect();
+        assert_eq!((values, found.are_all), (expected, are_all));
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(5_000))]
 

@@ -398,11 +398,12 @@ impl<'a> Taking<'a> {
     }
 
     fn part(&self, txns: &BTreeSet<u32>) -> Part {
+        let named = self.named_keys(txns);
         let all = txns.iter().map(|txn| {
             let mut steps = Vec::new();
             for act in self.recorded.acts(*txn as usize) {
                 if let What::Scan(scan) = act.what {
-                    steps.extend(self.scan(*txn, scan));
+                    steps.extend(self.scan(*txn, scan, &named));
                     continue;
                 }
                 steps.extend(self.step(*txn, act));
@@ -412,8 +413,22 @@ impl<'a> Taking<'a> {
         Part(all.collect())
     }
 
-    /// A scan of each key whose result is taken; the whole scan if it is malformed.
-    fn scan(&self, txn: u32, number: u32) -> Vec<TakenStep> {
+    /// The keys that these transactions name, or that their scans return.
+    fn named_keys(&self, txns: &BTreeSet<u32>) -> BTreeSet<u32> {
+        let mut named = BTreeSet::new();
+        for act in txns.iter().flat_map(|txn| self.recorded.acts(*txn as usize)) {
+            if let What::Scan(scan) = act.what {
+                named.extend(self.recorded.scans[scan as usize].pairs.iter().map(|(key, _)| *key));
+            } else {
+                named.insert(act.key);
+            }
+        }
+        named
+    }
+
+    /// A scan of each key whose result is taken; the whole scan if it is malformed. Nothing in the
+    /// part can contradict the absence of a key that is not `named`, and there may be thousands.
+    fn scan(&self, txn: u32, number: u32, named: &BTreeSet<u32>) -> Vec<TakenStep> {
         let scan = &self.recorded.scans[number as usize];
         let pair = |(key, value): &(u32, ValueId)| {
             (self.recorded.key_bytes(*key).to_vec(), self.recorded.value_bytes(*value).to_vec())
@@ -426,8 +441,9 @@ impl<'a> Taking<'a> {
             )];
         }
         let reads = self.versions.accesses.lowering.reads(self.recorded, number).into_iter();
-        let reads =
-            reads.filter(|(key, value)| (self.takes)(txn, *key) && self.keeps(txn, *key, *value));
+        let reads = reads.filter(|(key, value)| {
+            named.contains(key) && (self.takes)(txn, *key) && self.keeps(txn, *key, *value)
+        });
         let narrow = |read: (u32, ValueId)| {
             let start = self.recorded.key_bytes(read.0).to_vec();
             let end = [&start[..], &[0]].concat();

@@ -151,7 +151,7 @@ fn omitted_reads(
             reads.extend(covered.map(|place| (scan, *place)));
         }
     }
-    reads.retain(|read| !lowering.is_read(recorded, *read));
+    reads.retain(|read| lowering.omits(recorded, *read));
     reads
 }
 

@@ -199,6 +199,29 @@ fn long_histories_with_partial_timestamps_are_decided() {
 }
 
 #[test]
+fn long_histories_with_historical_scans_and_no_timestamps_are_proved_valid() {
+    for seed in 0..3 {
+        let (mut events, mut historical) = (history(seed, length()), 0);
+        for event in &mut events {
+            if let What::Complete(_, Outcome::Ok(Answer::Committed(answer))) = &mut event.what {
+                (answer.start_ts, answer.commit_ts) = (None, None);
+            }
+            if let What::Invoke(Operation::Transaction(request))
+            | What::Complete(Operation::Transaction(request), _) = &mut event.what
+                && request.steps.iter().all(|step| matches!(step, Step::Scan(_)))
+            {
+                request.mode = Mode::Stale(1_000);
+                historical += 1;
+            }
+        }
+        assert!(historical > 100, "seed {seed}: {historical} events are of historical scans");
+        let (said, proof) = proved_with(RangeDetail::Decisive, &events);
+        let expected = (Validity::Valid, Some(Proved::Valid));
+        assert_eq!((said.validity, proof), expected, "seed {seed}: {said:#?}");
+    }
+}
+
+#[test]
 fn long_histories_of_a_correct_store_are_proved_valid() {
     for seed in 0..6 {
         let (said, proof) = proved(&history(seed, length()));

@@ -115,15 +115,18 @@ impl Lowering {
         start as u32..end as u32
     }
 
-    /// Returns true if a scan's read of a place that it covered is not left out.
-    pub(crate) fn is_read(&self, recorded: &Recorded, (scan, place): Absence) -> bool {
+    /// Returns true if a scan covered a place, and its read of that place is left out.
+    pub(crate) fn omits(&self, recorded: &Recorded, (scan, place): Absence) -> bool {
+        if !self.covered(scan).contains(&place) {
+            return false;
+        }
         let Scanned { request, pairs, .. } = &recorded.scans[scan as usize];
         let returned = pairs.binary_search_by(|(key, _)| {
             let order = self.place(*key).cmp(&place);
             if request.reverse { order.reverse() } else { order }
         });
         let is_selected = |all: &Vec<Vec<u32>>| all[scan as usize].binary_search(&place).is_ok();
-        returned.is_ok() || self.selected.as_ref().is_none_or(is_selected)
+        returned.is_err() && !self.selected.as_ref().is_none_or(is_selected)
     }
 
     /// Replaces `accesses` with those of a transaction, each with its key.

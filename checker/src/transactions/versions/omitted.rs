@@ -23,9 +23,13 @@ use crate::transactions::recorded::{Fate, Recorded, Saw, Txn, What};
 use crate::transactions::schedule::Schedule;
 
 /// The first round adds this many scans from each end of a life, and this many keys to a historical
-/// scan. Each further round adds twice as many.
+/// scan. Each further round adds at least twice as many.
 const ADDED_PER_LIFE: usize = 4;
 const ADDED_PER_SCAN: usize = 8;
+/// The historical scans that a round found misplaced share this fraction of the limit on added
+/// reads in the next, up to so many each.
+const SHARED_DIVISOR: usize = 8;
+const SHARE_MAX: usize = 512;
 const ROUNDS_MAX: u32 = 12;
 /// All rounds together add at most this many reads, and so many for each read and write.
 const ADDED_MIN: usize = 1 << 18;
@@ -39,6 +43,10 @@ pub(crate) struct Refinement {
     pub(crate) added: Vec<Absence>,
     rounds: u32,
     added_max: usize,
+    /// The number of historical scans that missed a life in the last round.
+    misplaced: usize,
+    /// The number of keys that this round may add to one historical scan.
+    share: usize,
 }
 
 /// The result of a round.
@@ -84,6 +92,10 @@ impl Refinement {
             let count = accesses.reads.len() + accesses.writes.len();
             self.added_max = ADDED_MIN + ADDED_PER_ACCESS * count;
         }
+        // Each round costs a whole search, so the last few scans must not need many.
+        let shared = (self.added_max / SHARED_DIVISOR).checked_div(self.misplaced).unwrap_or(0);
+        self.share = shared.min(SHARE_MAX).max(ADDED_PER_SCAN << self.rounds);
+        self.misplaced = 0;
         let before = self.added.len();
         let scans = scans(recorded);
         let changes = changes(versions, schedule);
@@ -123,6 +135,9 @@ impl Refinement {
         let before = self.added.len();
         self.sweep(history, &mut lives, &mut scans);
         if self.added.len() > before {
+            if self.rounds == 0 {
+                self.anchor_historical(history, &lives, &scans);
+            }
             for life in &mut lives {
                 (life.from, life.to) = (LAST - life.to, LAST - life.from);
             }
@@ -131,6 +146,22 @@ impl Refinement {
                 scan.position = LAST - scan.position;
             }
             self.sweep(history, &mut lives, &mut scans);
+        }
+    }
+
+    /// Adds the lives around each historical scan. No read of absence was selected for it, so the
+    /// next order could otherwise move it into any of them, at the cost of one more round.
+    fn anchor_historical(
+        &mut self,
+        (recorded, lowering): (&Recorded, &Lowering),
+        lives: &[Life],
+        scans: &[Snapshot],
+    ) {
+        for &Snapshot { position, scan, .. } in scans.iter().filter(|scan| scan.is_historical) {
+            let next = lives.partition_point(|life| life.from <= position);
+            let around = lives[next.saturating_sub(self.share)..].iter().take(2 * self.share);
+            let reads = around.map(|life| (scan, life.place));
+            self.added.extend(reads.filter(|read| lowering.omits(recorded, *read)));
         }
     }
 
@@ -148,7 +179,7 @@ impl Refinement {
         // By their places and ends, with the number of scans that each may still add.
         let mut current: BTreeMap<(u32, u64), usize> = BTreeMap::new();
         let mut over = Vec::new();
-        let share = ADDED_PER_SCAN << self.rounds;
+        let share = self.share;
         for &Snapshot { position, scan, is_historical } in &*scans {
             while let [life, rest @ ..] = later
                 && life.from <= position
@@ -157,8 +188,7 @@ impl Refinement {
                 later = rest;
             }
             let covered = lowering.covered(scan);
-            let is_omitted =
-                |place| covered.contains(&place) && !lowering.is_read(recorded, (scan, place));
+            let is_omitted = |place| lowering.omits(recorded, (scan, place));
             let before = self.added.len();
             for (&(place, to), left) in current.range_mut((covered.start, 0)..(covered.end, 0)) {
                 if position <= to && is_omitted(place) {
@@ -176,6 +206,7 @@ impl Refinement {
                 current.remove(&life);
             }
             if is_historical && self.added.len() > before {
+                self.misplaced += 1;
                 let next = later.iter().take(share).map(|life| life.place);
                 self.added
                     .extend(next.filter(|place| is_omitted(*place)).map(|place| (scan, place)));

@@ -138,7 +138,7 @@ pub(super) fn breaches(versions: &Versions<'_>) -> Vec<Breach> {
     // Correct stores break the other rules if they are given wrong timestamps.
     let misdated: BTreeSet<usize> = all.iter().map(|it| it.wrong).collect();
     let others = conflicts(versions).into_iter().chain(super::reads::breaches(versions));
-    all.extend(others.filter(|it| it.involved().is_disjoint(&misdated)));
+    all.extend(others.filter(|it| misdated.is_empty() || it.involved().is_disjoint(&misdated)));
     all.sort_by_key(|it| (it.rule, it.wrong));
     all
 }
