@@ -51,7 +51,7 @@ pub fn run<C: Caller>(
     let expects_page = caller.expects_page();
     let (hand_over, for_page) = std::sync::mpsc::channel();
     let check = move || {
-        let mut gathered = Gathered::of(&directory.history());
+        let mut gathered = Gathered::default();
         let listener: &mut dyn Listener = if expects_page { &mut gathered } else { &mut () };
         let checked = checks.run(&directory, listener);
         // A caller that was interrupted no longer waits.

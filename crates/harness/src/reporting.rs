@@ -55,7 +55,7 @@ pub fn report_later(
     troubles: &[String],
     repeat: String,
 ) -> Result<RunVerdict, ReportError> {
-    let mut gathered = Gathered::of(&directory.history());
+    let mut gathered = Gathered::default();
     let checked = Checks::default().run(directory, &mut gathered);
     let verdict = Report::new(directory, repeat).publish_with(checked, troubles, gathered)?;
     Ok(verdict.result())

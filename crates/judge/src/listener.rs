@@ -11,6 +11,11 @@ pub trait Listener: Send {
     /// Takes each event once, in order, with the requests that its client recorded.
     fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]);
 
+    /// Returns true while it counts on [`Calls::All`], so that the checker must forget none.
+    fn needs_calls(&self) -> bool {
+        false
+    }
+
     /// Called after the last event, unless the history was rejected.
     fn end(&mut self, calls: Calls);
 }

@@ -165,22 +165,23 @@ fn read(path: &Path, args: &ExportArgs) -> Result<(Keys, Option<String>), Failur
     visited.map_err(refused)?;
     if transactions.locking > 0 {
         text::note(format_args!(
-            "{} pessimistic transactions read the newest values and locked them, which Elle \
-             cannot express: it may report false positives; use --txn-mode optimistic",
-            transactions.locking
+            "{} read the newest values and locked them, which Elle cannot express: it may report \
+             false positives; use --txn-mode optimistic",
+            counted(transactions.locking, "pessimistic transaction")
         ));
     }
     if transactions.deleting > 0 {
         text::note(format_args!(
-            "{} transactions delete keys, which Elle treats as a return to the initial state: it \
-             may report false positives",
-            transactions.deleting
+            "{} deleted keys, which Elle treats as a return to the initial state: it may report \
+             false positives",
+            counted(transactions.deleting, "transaction")
         ));
     }
     if transactions.weakened > 0 {
         text::note(format_args!(
-            "{} transactions scan, lock without reading or read at the maximum timestamp, which Elle cannot express: it may miss anomalies such as phantoms",
-            transactions.weakened
+            "{} scanned, locked without reading or read at the maximum timestamp, which Elle \
+             cannot express: it may miss anomalies such as phantoms",
+            counted(transactions.weakened, "transaction")
         ));
     }
     let keys = match (&args.key, collector) {

@@ -44,7 +44,7 @@ pub fn command(args: &ReportArgs) -> Result<Exit, Failure> {
         return Ok(Exit::Valid);
     };
     let source = copy.map_or(&run, RedactedRun::directory);
-    let mut gathered = Gathered::of(&source.history());
+    let mut gathered = Gathered::default();
     let judged = match assessed_with(source, &mut gathered) {
         // The page of the later release stays.
         Err(later @ judge::JudgeError::LaterVerdict { .. }) => return Err(later.into()),

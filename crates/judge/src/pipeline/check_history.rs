@@ -71,6 +71,7 @@ pub fn check_history_with(
         },
         |event, attempts| {
             listener.observe(event, attempts);
+            collector.keep_calls(listener.needs_calls());
             collector.observe(event).map_err(Rejection::Event)
         },
     );

@@ -9,27 +9,17 @@ use super::{
 };
 use histories::{Attempt, EventRef, Source, jsonl::Position};
 use judge::{Calls, JudgeError, Listener};
-use std::{fmt, path::Path};
-
-/// The checker is likely to keep all calls of a plain file up to this size, and to hand them over.
-const SHORT_BYTES: u64 = 32 << 20;
+use std::fmt;
 
 /// A page's part of the reading that checks a history. The default has not read anything.
 #[derive(Default)]
 pub struct Gathered {
-    is_compressed: bool,
     position: Position,
     contents: Option<(Facts, Reading)>,
     has_ended: bool,
 }
 
 impl Gathered {
-    /// Returns the listener for the check of a history.
-    pub fn of(history: &Path) -> Self {
-        let is_compressed = history.extension().is_some_and(|it| it == "gz" || it == "zst");
-        Self { is_compressed, ..Self::default() }
-    }
-
     /// Returns the facts and the operations of an excerpt. It opens the history only if it has to.
     pub(super) fn finish(
         self,
@@ -49,12 +39,8 @@ impl Gathered {
 
 impl Listener for Gathered {
     fn begin(&mut self, source: &Source) {
-        let is_short = source.position.length().is_some_and(|bytes| bytes <= SHORT_BYTES);
-        let reading = Reading::of(Excerpt::whole());
-        let reading =
-            if is_short && !self.is_compressed { reading.without_calls() } else { reading };
         self.position = source.position.clone();
-        self.contents = Some((Facts::new(source), reading));
+        self.contents = Some((Facts::new(source), Reading::beside_check()));
     }
 
     fn observe(&mut self, event: EventRef<'_>, attempts: &[Attempt]) {
@@ -66,13 +52,16 @@ impl Listener for Gathered {
         }
     }
 
+    fn needs_calls(&self) -> bool {
+        self.contents.is_some()
+    }
+
     fn end(&mut self, calls: Calls) {
-        let Some((facts, reading)) = &mut self.contents else { return };
-        facts.finish();
-        if let Calls::All(history) = calls {
+        if let (Some((facts, reading)), Calls::All(history)) = (&mut self.contents, calls) {
+            facts.finish();
             reading.take_calls(history);
+            self.has_ended = true;
         }
-        self.has_ended = reading.has_calls();
     }
 }
 

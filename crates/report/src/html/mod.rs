@@ -66,7 +66,7 @@ pub fn write_focused(
 
 /// Returns the page of a run that has none, drawn from the files that exist. Writes nothing.
 pub fn drawn(run: &RunDirectory) -> Result<String, ReportError> {
-    let mut gathered = Gathered::of(&run.history());
+    let mut gathered = Gathered::default();
     let judged = assessed_with(run, &mut gathered);
     html(run, judged.as_ref(), &Focus::default(), gathered)
 }
@@ -77,7 +77,7 @@ pub fn of_history(
     judging: &Judging,
     focus: &Focus,
 ) -> Result<(String, Verdict), ReportError> {
-    let mut gathered = Gathered::of(path);
+    let mut gathered = Gathered::default();
     let judged = judge::check_history_with(path, judging, &mut gathered)?;
     let contents = gathered.finish(Excerpt::of(&judged, focus), || judging.open(path));
     // No plan, samples or other files are found below this path.

@@ -25,7 +25,7 @@ pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
     let mut filling = Filling::of(&read.timeline, &read.texts, judged);
     for (place, note) in std::mem::take(&mut read.notes) {
         let (request, response) = (&read.texts[note.request], &read.texts[note.response]);
-        filling.tables.notes.push(&(filling.ranks[place], request, response));
+        filling.tables.notes.push(&(filling.slots[place].rank, request, response));
     }
     filling.add_missed_by_transactions(&mut read.touches);
     let mut misses = misses(judged);
@@ -43,8 +43,8 @@ pub fn tabulate(read: &mut Read, judged: &Verdict) -> Tables {
     for (key, touches) in std::mem::take(&mut read.touches) {
         filling.end_key(&key, "untraced", &[], touches);
     }
-    for place in 0..filling.ranks.len() {
-        if filling.last_keys[place] == 0 {
+    for place in 0..filling.slots.len() {
+        if filling.slots[place].last_key == 0 {
             filling.add(None, place, AccessRow::default());
         }
     }
@@ -57,13 +57,20 @@ struct Filling<'a> {
     tables: Tables,
     timeline: &'a Timeline,
     texts: &'a Texts,
-    ranks: Vec<u32>,
+    slots: Vec<Slot>,
     places: Places,
-    /// The number of the current key, from 1, and for each place that of its latest access.
+    /// The number of the current key, from 1.
     key: u32,
-    last_keys: Vec<u32>,
     /// The places that the verdict calls wrong, each with its key if it names one.
     blamed: BTreeMap<usize, Option<Vec<u8>>>,
+}
+
+/// What is known of a place. Keys visit the places at random, so both share a cache line.
+#[derive(Clone, Copy, Default)]
+struct Slot {
+    rank: u32,
+    /// The number of the key of its latest access, or 0.
+    last_key: u32,
 }
 
 impl<'a> Filling<'a> {
@@ -73,10 +80,10 @@ impl<'a> Filling<'a> {
             operations.iter().map(|it| it.invoke_ns).zip(0..).collect();
         sorted.sort_by_key(|(invoke_ns, _)| *invoke_ns);
         let (mut tables, mut clients) = (Tables::default(), Dictionary::default());
-        let mut ranks = vec![0; sorted.len()];
+        let mut slots = vec![Slot::default(); sorted.len()];
         for (rank, (_, place)) in (0..).zip(sorted) {
             let it = &operations[place];
-            ranks[place] = rank;
+            slots[place].rank = rank;
             tables.add_operation(OperationRow {
                 event: it.event,
                 client: clients.number(it.client),
@@ -88,17 +95,20 @@ impl<'a> Filling<'a> {
         let name =
             |it: i64| if it as u64 == INITIAL_CLIENT { "initial".into() } else { it.to_string() };
         tables.clients = clients.items().into_iter().map(name).collect();
-        let last_keys = vec![0; ranks.len()];
         let places = Places::of(operations);
         let blamed = blamed(judged).into_iter();
         let blamed = blamed.filter_map(|(event, key)| Some((places.find(event)?, key))).collect();
-        Self { tables, timeline, texts, ranks, places, key: 1, last_keys, blamed }
+        Self { tables, timeline, texts, slots, places, key: 1, blamed }
     }
 
     fn add_trace(&mut self, trace: &KeyTrace<'_>, order: &[Transition]) {
         let operations = self.timeline.operations();
         let place = |access: &Access| self.places.find(access.operation);
         let places: Vec<Option<usize>> = trace.accesses.iter().map(place).collect();
+        // These lookups miss the cache, and overlap only in a loop of their own.
+        let ranks: Vec<Option<u32>> =
+            places.iter().map(|at| Some(self.slots[(*at)?].rank)).collect();
+        let rank = |at: Option<usize>| Some(ranks[at?]? as usize);
         let mut is_added = vec![false; places.len()];
         let sources = sources(trace, order);
         let ordered = order.iter().map(|it| (it.access, code(it.before), code(it.after)));
@@ -111,7 +121,6 @@ impl<'a> Filling<'a> {
             {
                 continue;
             }
-            let rank = |at: Option<usize>| Some(self.ranks[places[at?]?] as usize);
             if let Some(objection) = Objection::of(access, self.tables.accesses, &rank) {
                 self.tables.wrongs.push(&objection);
             }
@@ -131,7 +140,7 @@ impl<'a> Filling<'a> {
     fn add_misses(&mut self, key: &[u8], scans: &[u64]) {
         for event in scans {
             if let Some(place) = self.places.find(*event)
-                && self.last_keys[place] != self.key
+                && self.slots[place].last_key != self.key
             {
                 let row = AccessRow { flags: tables::WRONG, found: ABSENT, ..AccessRow::default() };
                 self.add(Some(key), place, row);
@@ -172,12 +181,12 @@ impl<'a> Filling<'a> {
         values: &[String],
         mut touches: Vec<(usize, Touch)>,
     ) {
-        touches.retain(|it| self.last_keys[it.0] != self.key);
+        touches.retain(|it| self.slots[it.0].last_key != self.key);
         let texts = self.texts;
         let mut writers: HashMap<&str, Option<usize>, FxBuildHasher> = HashMap::default();
         for (place, touch) in &touches {
             if let Some(Content::Value(text)) = touch.wrote {
-                let rank = self.ranks[*place] as usize;
+                let rank = self.slots[*place].rank as usize;
                 writers.entry(&texts[text]).and_modify(|it| *it = None).or_insert(Some(rank));
             }
         }
@@ -211,7 +220,8 @@ impl<'a> Filling<'a> {
         if self.blamed.get(&place).is_some_and(|it| it.is_none() || it.as_deref() == key) {
             row.flags |= tables::WRONG;
         }
-        (row.operation, self.last_keys[place]) = (self.ranks[place] as usize, self.key);
+        let slot = &mut self.slots[place];
+        (row.operation, slot.last_key) = (slot.rank as usize, self.key);
         self.tables.add_access(&row);
     }
 }

@@ -21,21 +21,13 @@ const BYTES_PER_ACCESS: u64 = 128;
 /// A history that is being read.
 pub struct Reading {
     read: Read,
-    calls: Calls,
+    /// `None` if the check of the history collects the calls for the traces.
+    collector: Option<Box<Collector>>,
     recording: Recording,
     /// The last kept request of each client, with its place until it has a response.
     open: HashMap<Process, (Option<usize>, OpenOperation), FxBuildHasher>,
     touches: HashMap<Key, Vec<(usize, Touch)>, FxBuildHasher>,
     bytes: u64,
-}
-
-/// Where the calls for the traces come from.
-enum Calls {
-    Collected(Box<Collector>),
-    /// The check of the history collects the same ones.
-    Awaited,
-    /// They are in [`Read::history`].
-    Taken,
 }
 
 /// What was kept of a history. Operations are named by their places in the timeline.
@@ -76,7 +68,7 @@ impl Reading {
         };
         Self {
             read,
-            calls: Calls::Collected(Box::new(collector)),
+            collector: Some(Box::new(collector)),
             recording: Recording::default(),
             open: HashMap::default(),
             touches: HashMap::default(),
@@ -84,20 +76,14 @@ impl Reading {
         }
     }
 
-    /// Collects no calls, and so depends on [`Self::take_calls`].
-    pub fn without_calls(self) -> Self {
-        Self { calls: Calls::Awaited, ..self }
+    /// Begins a reading of the whole history that depends on [`Self::take_calls`].
+    pub fn beside_check() -> Self {
+        Self { collector: None, ..Self::of(Excerpt::whole()) }
     }
 
     /// Takes all calls of the history from its check.
     pub fn take_calls(&mut self, history: History) {
-        self.calls = Calls::Taken;
         self.read.history = history;
-    }
-
-    /// Returns false while it waits for the calls.
-    pub fn has_calls(&self) -> bool {
-        !matches!(self.calls, Calls::Awaited)
     }
 
     /// Returns true if the page is full after an event, or will be long before the history ends.
@@ -146,7 +132,7 @@ impl Reading {
         for (place, request) in open.values().filter_map(|(place, open)| place.zip(open.get())) {
             self.describe(place, request, None, false);
         }
-        if let Calls::Collected(collector) = self.calls {
+        if let Some(collector) = self.collector {
             self.read.history = collector.finish();
         }
         let touches = self.touches.into_iter().collect();
@@ -170,11 +156,9 @@ impl Reading {
     /// Returns true if the checker took the event. Transactions have no traces.
     fn check(&mut self, event: EventRef<'_>, request: OperationRef<'_>) -> bool {
         let is_transaction = matches!(request, OperationRef::Other(Operation::Transaction(_)));
-        match &mut self.calls {
-            _ if self.read.is_cut || is_transaction => false,
-            Calls::Collected(collector) => collector.observe(event).is_ok(),
-            Calls::Awaited | Calls::Taken => true,
-        }
+        !self.read.is_cut
+            && !is_transaction
+            && self.collector.as_mut().is_none_or(|collector| collector.observe(event).is_ok())
     }
 
     fn describe(
