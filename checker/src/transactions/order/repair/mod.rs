@@ -37,7 +37,7 @@ use suppliers::{Suppliers, Untried};
 
 /// The search gives up when it has spent this share of its steps without getting any further, but
 /// not before this many.
-const STALLED_SHARE: u64 = 64;
+const STALLED_SHARE: u64 = 8;
 const STALLED_MIN: u64 = 1 << 18;
 
 /// The result of the search.
