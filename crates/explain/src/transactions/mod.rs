@@ -30,7 +30,7 @@ use checker::{Anomalous, TransactionsVerdict};
 use findings::Kind;
 use histories::{Operation, What, jsonl::Text};
 use missing_commit::MissingCommit;
-use rules::Breach;
+use rules::{Breach, Breaches};
 use std::collections::BTreeSet;
 use text::words::{count, counted, listed};
 use versions::Versions;
@@ -46,7 +46,7 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let ranked = verdict.ranked();
     let mut it = named(scene, verdict, ranked.first()?);
     let versions = &Versions::of(log, verdict.real_time);
-    let breaches = rules::breaches(versions);
+    let Breaches { all: breaches, are_all } = rules::breaches(versions);
     let behind: Vec<_> = ranked.iter().map(|it| behind(versions, it, &breaches)).collect();
     let alike = (0..ranked.len().min(EXAMPLES_MAX)).filter(|at| ranked[*at].kind == ranked[0].kind);
     let doubts = |it: &Breach| {
@@ -89,7 +89,7 @@ pub(crate) fn explain(scene: &Scene<'_>) -> Option<Explanation> {
     let missed = missed_writes::sample(scene, versions, &breaches);
     it.cause = Some(crate::causes::missed_writes::cause(scene, missed));
     it.pattern.extend(aborted.map(|it| it.pattern));
-    add_counts(log, &mut it, breach, &breaches);
+    add_counts(log, &mut it, breach, (&breaches, are_all));
     Some(it)
 }
 
@@ -227,8 +227,9 @@ fn add_counts(
     log: &TransactionLog,
     to: &mut Explanation,
     example: Option<&Breach>,
-    all: &[Breach],
+    (all, are_all): (&[Breach], bool),
 ) {
+    let bound = if are_all { "" } else { "at least " };
     let scope = if log.is_cut {
         format!("among the first {}", count(log.all.len() as u64))
     } else {
@@ -236,7 +237,7 @@ fn add_counts(
     };
     for of_rule in all.chunk_by(|a, b| a.rule == b.rule) {
         let (rule, times) = (of_rule[0].rule, of_rule.chunk_by(|a, b| a.wrong == b.wrong).count());
-        let number = counted(times, "transaction");
+        let number = format!("{bound}{}", counted(times, "transaction"));
         if example.is_some_and(|it| it.rule == rule) {
             to.times = times;
             to.pattern.insert(0, format!("this is proven of {number} {scope}"));

@@ -4,7 +4,7 @@
 //! whichever of them it saw. That includes the failed ones, whose responses may be wrong.
 
 use super::{
-    rules::{Breach, Rule},
+    rules::{Breach, Breaches, Rule},
     versions::{Greatest, Source, Version, Versions},
 };
 use crate::case::transaction_log::{ABSENT, Read};
@@ -35,18 +35,19 @@ struct Reads<'a> {
     first_seen: BTreeMap<usize, (u64, usize)>,
 }
 
-pub(super) fn breaches(versions: &Versions<'_>) -> Vec<Breach> {
+pub(super) fn breaches(versions: &Versions<'_>) -> Breaches {
     let (reads, mut all) = (Reads::of(versions), Vec::<Breach>::new());
-    let mut absent_max = ABSENT_MIN;
+    let (mut absent_max, mut are_all) = (ABSENT_MIN, true);
     for (reader, txn) in versions.log.all.iter().enumerate() {
         absent_max += ABSENT_PER_ACCESS * (txn.reads.len() + txn.writes.len());
         let own = versions.reads_within(reader, &mut absent_max);
+        are_all &= absent_max > 0;
         all.extend(own.iter().filter_map(|it| reads.breach(reader, it)));
     }
     let missed: BTreeSet<usize> = all.iter().map(|it| it.other).collect();
     let seen = reads.first_seen.into_iter().filter(|it| !missed.contains(&it.0));
     all.extend(seen.filter_map(|(txn, (ts, by))| super::unplaced::breach(versions, txn, ts, by)));
-    all
+    Breaches { all, are_all }
 }
 
 impl<'a> Reads<'a> {

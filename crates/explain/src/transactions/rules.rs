@@ -132,15 +132,23 @@ impl Breach {
     }
 }
 
-/// Returns every breach, by rule and then in the order of the history.
-pub(super) fn breaches(versions: &Versions<'_>) -> Vec<Breach> {
+/// The breaches that were found.
+pub(super) struct Breaches {
+    pub all: Vec<Breach>,
+    /// False if scans left out more keys than were examined.
+    pub are_all: bool,
+}
+
+/// Returns the breaches by rule, and then in the order of the history.
+pub(super) fn breaches(versions: &Versions<'_>) -> Breaches {
     let mut all = of_timestamps(versions);
     // Correct stores break the other rules if they are given wrong timestamps.
     let misdated: BTreeSet<usize> = all.iter().map(|it| it.wrong).collect();
-    let others = conflicts(versions).into_iter().chain(super::reads::breaches(versions));
+    let of_reads = super::reads::breaches(versions);
+    let others = conflicts(versions).into_iter().chain(of_reads.all);
     all.extend(others.filter(|it| misdated.is_empty() || it.involved().is_disjoint(&misdated)));
     all.sort_by_key(|it| (it.rule, it.wrong));
-    all
+    Breaches { all, are_all: of_reads.are_all }
 }
 
 /// The highest timestamp of a transaction that certainly came from PD.

@@ -8,7 +8,10 @@ use super::{
 };
 use crate::case::transaction_log::TransactionLog;
 use checker::{Collector, Options, Validity};
-use histories::{Event, Mode, ReadError, ReadOptions, source};
+use histories::{
+    Answer, Committed, Event, Mode, Operation, Outcome, Process, ReadError, ReadOptions, Scan,
+    Seen, Step, Transaction, What, source,
+};
 use model::{Bug, Model, Real};
 use std::collections::BTreeSet;
 
@@ -80,7 +83,7 @@ fn has_happened(model: &Model, it: &Breach, key: &[u8]) -> bool {
 fn a_correct_history_breaks_no_rule() {
     for seed in 0..210 {
         let model = Model::run(seed, None);
-        let found = breaches(&Versions::of(&log(&model.events, model.is_two_phase), true));
+        let found = breaches(&Versions::of(&log(&model.events, model.is_two_phase), true)).all;
         assert!(found.is_empty(), "seed {seed}: {found:?}");
     }
 }
@@ -106,7 +109,7 @@ fn every_stated_breach_has_happened_and_its_response_was_wrong() {
             let model = Model::run(seed, Some(bug));
             let log = log(&model.events, model.is_two_phase);
             let versions = Versions::of(&log, true);
-            let found = breaches(&versions);
+            let found = breaches(&versions).all;
             if !found.is_empty() && validity(&model.events) == Validity::Valid {
                 mistakes.push(format!("{bug:?}, seed {seed}: valid despite {found:?}"));
             }
@@ -142,7 +145,7 @@ fn neither_valid_histories_nor_reordered_lists_of_the_corpus_break_a_rule() {
             Ok::<(), ReadError>(())
         });
         read.expect("well-formed");
-        let found = breaches(&Versions::of(&log(&events, false), true));
+        let found = breaches(&Versions::of(&log(&events, false), true)).all;
         assert!(
             found.is_empty() || validity(&events) == Validity::Invalid,
             "{}: {found:?}",
@@ -155,4 +158,29 @@ fn neither_valid_histories_nor_reordered_lists_of_the_corpus_break_a_rule() {
         explained += usize::from(!found.is_empty());
     }
     assert!(explained >= 20, "{explained}");
+}
+
+#[test]
+fn a_count_is_incomplete_if_scans_miss_more_keys_than_are_examined() {
+    for (count, are_all) in [(100, true), (600, false)] {
+        let puts = (0..count).map(|key| (Step::Write(format!("{key}").into(), "v".into()), None));
+        let scan = Scan { start: Vec::new(), end: Vec::new(), limit: 0, reverse: false };
+        let empty_scan = (Step::Scan(Box::new(scan)), Some(Seen::Pairs(Vec::new())));
+        let mut events = Vec::new();
+        for (step, seen) in puts.chain(std::iter::repeat_n(empty_scan, count)) {
+            let request = Transaction { steps: vec![step], ..Transaction::default() };
+            let request = Operation::Transaction(Box::new(request));
+            let seen = Vec::from_iter(seen);
+            let answer = Committed { start_ts: None, commit_ts: None, for_update_ts: None, seen };
+            let outcome = Outcome::Ok(Answer::Committed(Box::new(answer)));
+            for what in [What::Invoke(request.clone()), What::Complete(request, outcome)] {
+                let (index, process) = (events.len() as u64, Process::Client(0));
+                let attempts = Vec::new();
+                events.push(Event { index, time_ns: index, process, what, error: None, attempts });
+            }
+        }
+        let found = breaches(&Versions::of(&log(&events, false), true));
+        let wrong: BTreeSet<usize> = found.all.iter().map(|breach| breach.wrong).collect();
+        assert_eq!((found.are_all, wrong.len() == count), (are_all, are_all), "{count} scans");
+    }
 }
