@@ -40,7 +40,7 @@ pub struct NightlyArgs {
     /// Directory that also records the coverage
     #[arg(long, value_name = "DIR", default_value = "runs")]
     pub runs_dir: PathBuf,
-    /// Run the I-th of N equal parts of the matrix (docs/many-machines.md)
+    /// Run the I-th of N equal parts of the tests (docs/many-machines.md)
     #[arg(long, value_name = "I/N", requires = "seed")]
     pub shard: Option<Shard>,
     /// Start a new nightly run instead of resuming an interrupted one

@@ -282,7 +282,7 @@ impl NightSettings {
         }
         if self.budget.ms == 0 || self.time.ms == 0 {
             return Err(CampaignError::Settings(
-                "budget and time must be greater than zero".into(),
+                "time-limit and time must be greater than zero".into(),
             ));
         }
         if self.must_reach.iter().flatten().any(|it| *it == Sometimes::Other) {
