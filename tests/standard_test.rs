@@ -28,8 +28,7 @@ fn in_simulation_it_finds_defects_of_reads_writes_snapshots_and_membership() {
         "failed-cas-writes",
     ] {
         let (code, output) = place.run(&format!("{MAIN} --defect {defect} --fail-fast"));
-        // The followers that a torn membership drops cannot elect a leader.
-        let is_stuck = ["torn-membership", "no-failover"].contains(&defect);
+        let is_stuck = defect == "no-failover";
         assert_eq!(code, Some(if is_stuck { 3 } else { 1 }), "{defect}: {output}");
     }
 }
