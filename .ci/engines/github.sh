@@ -29,7 +29,7 @@ check_manual_workflow() {
   summary_has store/artifacts/3/night 'any(.rows[]; .kind == "earlier-failure" and .outcome == "invalid")'
 
   night 4 "a fixed build passes the saved plans and the reproducer"
-  build_servers servers correct
+  build_servers servers repaired
   exits 0 run_workflow 4
   summary_has store/artifacts/4/night 'any(.triage[]; .passed.valid > 0)'
   summary_has store/artifacts/4/night 'any(.bugs[]; .title == "failed CAS applied" and .state == "fixed")'

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
-# The body of a stand-in for tikv-server or pd-server. subject.sh prepends $tester and $defect.
+# The body of a stand-in for tikv-server or pd-server. subject.sh prepends $tester, $build and $defect.
 case $1 in
---version | -V) printf 'TiKV\nRelease Version:   8.5.7\nGit Commit Hash:   %040d\n' "${#defect}" && exit ;;
+--version | -V) printf 'TiKV\nRelease Version:   8.5.7\nGit Commit Hash:   %040d\n' "${#build}" && exit ;;
 --config-info) exit 1 ;;
 --config-check)
   # The tester makes sure that this check can fail.

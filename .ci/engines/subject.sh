@@ -15,14 +15,15 @@ clients = ["direct"]
 END
 }
 
-# build_servers DIRECTORY correct|faulty: writes a tikv-server and a pd-server that run the embedded cluster.
+# build_servers DIRECTORY correct|faulty|repaired: writes a tikv-server and a pd-server that run the embedded
+# cluster. A repaired build differs from the correct one, because a build from before a bug proves no fix.
 build_servers() {
   local defect=''
-  [ "$2" = correct ] || defect=--defect=failed-cas-writes
+  [ "$2" != faulty ] || defect=--defect=failed-cas-writes
   mkdir -p "$1"
   rm -f "$1"/{tikv,pd}-server
   for name in tikv-server pd-server; do
-    printf '#!/bin/bash\ntester=%q defect=%q\n' "$tester" "$defect" | cat - "$here/server.sh" >"$1/$name"
+    printf '#!/bin/bash\ntester=%q build=%q defect=%q\n' "$tester" "$2" "$defect" | cat - "$here/server.sh" >"$1/$name"
     chmod +x "$1/$name"
     defect=''
   done
