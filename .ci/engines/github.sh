@@ -55,7 +55,7 @@ check_github_shards() {
   build_servers servers correct
   exits 0 run_workflow 2
   has_both_shards store/artifacts/2/night
-  summary_has store/artifacts/2/night 'any(.rows[]; .kind == "earlier-failure")'
+  has_passed_again store/artifacts/2/night
   summary_has store/artifacts/2/night '[.trend[].outcome] == ["invalid", "valid"]'
 
   night 3 "a lost shard fails the merge"

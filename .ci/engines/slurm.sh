@@ -22,7 +22,7 @@ check_slurm_shards() {
   exits 0 submit 2 1-2
   exits 0 jepsen-tikv nightly merge 2/* --out nights
   has_both_shards nights/latest
-  summary_has nights/latest 'any(.rows[]; .kind == "earlier-failure")'
+  has_passed_again nights/latest
 
   night 3 "a shard that cannot start fails the merge"
   exits 0 submit 3 1

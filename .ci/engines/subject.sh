@@ -76,6 +76,11 @@ has_failure() {
   done
 }
 
+# has_passed_again FOLDER: a plan of the earlier failure has passed, as a test or as its reproducer.
+has_passed_again() {
+  summary_has "$1" 'any(.rows[]; .kind == "earlier-failure" and .outcome == "valid") or any(.triage[]?; .passed.valid > 0)'
+}
+
 # has_both_shards FOLDER: each run of the matrix is in the merged result once.
 has_both_shards() {
   summary_has "$1" '[.rows[] | select(.kind == "matrix") | .label] | length == 2 and .[0] != .[1]'
@@ -85,5 +90,5 @@ has_both_shards() {
 # lacks_second_shard FOLDER: the merged result is unknown, although the first shard's runs are valid.
 lacks_second_shard() {
   summary_has "$1" '.["exit-code"] == 2 and [.rows[] | select(.kind == "shard") | .label] == ["shard-2-of-2"]'
-  summary_has "$1" '[.rows[] | select(.kind == "matrix") | .outcome] == ["valid"]'
+  summary_has "$1" '[.rows[] | select(.kind == "matrix") | .outcome] | unique == ["valid"]'
 }
