@@ -90,5 +90,6 @@ has_both_shards() {
 # lacks_second_shard FOLDER: the merged result is unknown, although the first shard's runs are valid.
 lacks_second_shard() {
   summary_has "$1" '.["exit-code"] == 2 and [.rows[] | select(.kind == "shard") | .label] == ["shard-2-of-2"]'
-  summary_has "$1" '[.rows[] | select(.kind == "matrix") | .outcome] | unique == ["valid"]'
+  summary_has "$1" 'all(.rows[] | select(.kind == "matrix"); .outcome == "valid")'
+  summary_has "$1" '[.rows[] | select(.kind == "matrix") | .label | select(startswith("again.") | not)] | length == 1'
 }

@@ -201,7 +201,8 @@ fn long_histories_with_partial_timestamps_are_decided() {
 #[test]
 fn long_histories_with_historical_scans_and_no_timestamps_are_proved_valid() {
     for seed in 0..3 {
-        let (mut events, mut historical) = (history(seed, length()), 0);
+        let mut events = history(seed, length());
+        let mut historical = 0;
         for event in &mut events {
             if let What::Complete(_, Outcome::Ok(Answer::Committed(answer))) = &mut event.what {
                 (answer.start_ts, answer.commit_ts) = (None, None);

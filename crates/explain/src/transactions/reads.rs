@@ -37,7 +37,8 @@ struct Reads<'a> {
 
 pub(super) fn breaches(versions: &Versions<'_>) -> Breaches {
     let (reads, mut all) = (Reads::of(versions), Vec::<Breach>::new());
-    let (mut absent_max, mut are_all) = (ABSENT_MIN, true);
+    let mut absent_max = ABSENT_MIN;
+    let mut are_all = true;
     for (reader, txn) in versions.log.all.iter().enumerate() {
         absent_max += ABSENT_PER_ACCESS * (txn.reads.len() + txn.writes.len());
         let own = versions.reads_within(reader, &mut absent_max);

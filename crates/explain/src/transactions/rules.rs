@@ -146,7 +146,9 @@ pub(super) fn breaches(versions: &Versions<'_>) -> Breaches {
     let misdated: BTreeSet<usize> = all.iter().map(|it| it.wrong).collect();
     let of_reads = super::reads::breaches(versions);
     let others = conflicts(versions).into_iter().chain(of_reads.all);
-    all.extend(others.filter(|it| misdated.is_empty() || it.involved().is_disjoint(&misdated)));
+    let has_right_timestamps =
+        |breach: &Breach| misdated.is_empty() || breach.involved().is_disjoint(&misdated);
+    all.extend(others.filter(has_right_timestamps));
     all.sort_by_key(|it| (it.rule, it.wrong));
     Breaches { all, are_all: of_reads.are_all }
 }

@@ -174,7 +174,8 @@ fn a_count_is_incomplete_if_scans_miss_more_keys_than_are_examined() {
             let answer = Committed { start_ts: None, commit_ts: None, for_update_ts: None, seen };
             let outcome = Outcome::Ok(Answer::Committed(Box::new(answer)));
             for what in [What::Invoke(request.clone()), What::Complete(request, outcome)] {
-                let (index, process) = (events.len() as u64, Process::Client(0));
+                let index = events.len() as u64;
+                let process = Process::Client(0);
                 let attempts = Vec::new();
                 events.push(Event { index, time_ns: index, process, what, error: None, attempts });
             }

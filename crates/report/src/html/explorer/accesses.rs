@@ -181,7 +181,7 @@ impl<'a> Filling<'a> {
         values: &[String],
         mut touches: Vec<(usize, Touch)>,
     ) {
-        touches.retain(|it| self.slots[it.0].last_key != self.key);
+        touches.retain(|(place, _)| self.slots[*place].last_key != self.key);
         let texts = self.texts;
         let mut writers: HashMap<&str, Option<usize>, FxBuildHasher> = HashMap::default();
         for (place, touch) in &touches {
