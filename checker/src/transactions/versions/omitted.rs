@@ -158,6 +158,10 @@ impl Refinement {
         scans: &[Snapshot],
     ) {
         for &Snapshot { position, scan, .. } in scans.iter().filter(|scan| scan.is_historical) {
+            // These reads only save time, so they must leave room for those that are needed.
+            if self.added.len() > self.added_max / 2 {
+                return;
+            }
             let next = lives.partition_point(|life| life.from <= position);
             let around = lives[next.saturating_sub(self.share)..].iter().take(2 * self.share);
             let reads = around.map(|life| (scan, life.place));
