@@ -5,6 +5,7 @@ use crate::{
     Capability, Confirmation, Family, Fault, Verb, VotersLost, Who,
     fault::{size::Size, traits::Traits},
 };
+use std::{mem::discriminant, sync::LazyLock};
 
 /// The definition of one name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,7 +55,7 @@ impl FaultSpec {
 
     /// Returns the row with this victim and this action, whatever its size.
     pub fn of(action: Verb, victim: Who) -> Option<&'static Self> {
-        let kind = std::mem::discriminant::<Verb>;
+        let kind = discriminant::<Verb>;
         let is_alike = |own: Verb| match own {
             Verb::PauseInChange(_) | Verb::LogBackup(_) => own == action,
             _ => kind(&own) == kind(&action),
@@ -70,19 +71,23 @@ impl FaultSpec {
 
     /// The position of its basis in the table, by which lists of faults are ordered.
     pub fn rank(&self) -> usize {
+        /// The rows without an aim, with their positions. Checking one plan asks for many ranks.
+        static PLAIN: LazyLock<Vec<(usize, &Fault)>> = LazyLock::new(|| {
+            let rows = FaultSpec::all().iter().map(|row| &row.fault).enumerate();
+            rows.filter(|(_, row)| !row.has_aim()).collect()
+        });
         let fault = &self.fault;
-        let action = |fault: &Fault| std::mem::discriminant(&fault.action.general_form());
+        let action = discriminant(&fault.action.general_form());
         let has_role = fault.peer.is_none() && matches!(fault.victim, Who::Leader | Who::All);
         let differences = |row: &Fault| {
             [
                 row.name != fault.name,
-                action(row) != action(fault),
+                discriminant(&row.action) != action,
                 row.victim.is_pd() != fault.victim.is_pd(),
                 has_role && row.victim != fault.victim,
             ]
         };
-        let plain = Self::all().iter().enumerate().filter(|(_, row)| !row.fault.has_aim());
-        plain.min_by_key(|(_, row)| differences(&row.fault)).map_or(0, |(rank, _)| rank)
+        PLAIN.iter().min_by_key(|(_, row)| differences(row)).map_or(0, |(rank, _)| *rank)
     }
 
     /// Gives a fault the size that this name has, if it has one.
