@@ -27,5 +27,9 @@ fn raw_keys_churn_while_stores_are_killed() {
 #[test]
 #[ignore = "needs real binaries in TIKV_SERVER and PD_SERVER: see docs/real-tikv.md"]
 fn transactional_keys_churn_across_elections_of_pd() {
-    churns("--nemesis churn,kill-pd-leader --pd-count 3 --workload txn-register --api-version 2");
+    // A new leader of PD needs several seconds before it schedules anything.
+    churns(
+        "--nemesis churn,kill-pd-leader --nemesis-interval 10 --pd-count 3 --workload txn-register \
+         --api-version 2",
+    );
 }

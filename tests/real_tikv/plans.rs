@@ -18,10 +18,10 @@ const RARE: [&str; 5] = [
     "pool-resize-deadlock",
     "waiter-on-free-key",
 ];
-/// PD's master has removed this plan's scheduler, so the plan tests nothing there.
-const REMOVED: &str = "pd-resets-split-bucket";
-/// This plan shows only the form of its bug in which a store rejects the scan.
-const REJECTED: &str = "tikv-client-scans";
+/// A PD without these bugs lacks the scheduler or the setting, so their plans test nothing there.
+const UNSUPPORTED: [&str; 2] = ["pd-resets-split-bucket", "pd-stale-controller-config"];
+/// These plans show only the form of their bugs in which a store rejects the scan.
+const REJECTED: [&str; 2] = ["open-reverse-scan", "tikv-client-scans"];
 
 /// Defines `HERE`, and a test for each plan.
 macro_rules! plans {
@@ -162,10 +162,10 @@ pub fn replay(plan: &str, meanwhile: impl FnOnce(&Place)) {
         assert_eq!(names.any(|it| it == bug.name), is_affected, "registered for {}", bug.affected);
         assert_eq!(findings.iter().find(|it| it.is_new_failure()), None);
         let expected = match bug.severity {
-            _ if plan == REJECTED => 3,
+            _ if REJECTED.contains(&plan) => 3,
             Severity::WrongData if is_affected => 1,
             Severity::Crash | Severity::Stall if is_affected => 3,
-            _ if plan == REMOVED => 2,
+            _ if UNSUPPORTED.contains(&plan) => 2,
             _ => 0,
         };
         assert_eq!(code, Some(expected));
