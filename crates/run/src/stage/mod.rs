@@ -278,7 +278,7 @@ impl Stage<'_, UnderTest> {
             let collector = collector(Duration::from_millis(staleness_ms.into()));
             let compactions = async {
                 if config.target.capabilities().controls_tikv() {
-                    compact_unevenly(&self.cluster, config, stop).await;
+                    compact_unevenly(&self.cluster, stop).await;
                 }
             };
             tokio::join!(collector.run(stop), compactions);

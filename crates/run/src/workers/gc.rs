@@ -10,7 +10,6 @@ use client::{DirectTransactions, direct::LATE_BY_MAX};
 use futures::future::join_all;
 use histories::{Key, Outcome, fault::ModeEffect};
 use parking_lot::Mutex;
-use plan::config::Config;
 use std::{
     collections::{BTreeSet, VecDeque},
     sync::Arc,
@@ -27,9 +26,10 @@ use workload::transactions::Draft;
 pub(crate) const RAW_TIMESTAMP_AGE: Duration = Duration::from_secs(3);
 /// The time between two compactions of raw keys.
 const COMPACT_EVERY: Duration = Duration::from_secs(3);
-/// How often different stores compact their commit records. GC removes versions while a store
-/// compacts, so a snapshot can bring back what its receiver has removed, until the next time.
-const COMPACTION_PERIODS: [Duration; 2] = [Duration::from_secs(10), Duration::from_secs(40)];
+/// How often different stores compact their commit records, followers first. GC removes versions
+/// while a store compacts, so a leader's snapshot can bring back what its receiver has removed.
+const COMPACTION_PERIODS: [Duration; 3] =
+    [Duration::from_secs(10), Duration::from_secs(15), Duration::from_secs(40)];
 /// The first pass drops the versions that a delete hides, and the second hands the delete to GC.
 const COMPACTION_PASSES: usize = 2;
 /// The time between two rounds.
@@ -198,19 +198,13 @@ impl Collector {
 }
 
 /// Has some stores compact their commit records, each at its own pace, until the clients stop.
-pub(crate) async fn compact_unevenly(
-    cluster: &UnderTest,
-    config: &Config,
-    stop: &watch::Receiver<bool>,
-) {
-    let stores = u64::from(config.cluster.stores);
-    let compactions = (0..stores).zip(COMPACTION_PERIODS).map(async |(number, period)| {
-        let place = (config.seed % stores + number) % stores;
+pub(crate) async fn compact_unevenly(cluster: &UnderTest, stop: &watch::Receiver<bool>) {
+    let compactions = COMPACTION_PERIODS.into_iter().enumerate().map(async |(rank, period)| {
         loop {
             sleep(period).await;
             for _ in 0..COMPACTION_PASSES {
                 // A store that is paused or down catches up later.
-                let _ = timeout(WITHIN, cluster.compact_commit_records(place as usize)).await;
+                let _ = timeout(WITHIN, cluster.compact_commit_records(rank)).await;
             }
         }
     });

@@ -155,12 +155,14 @@ const BOTH_KINDS_OF_GC: Setup = Setup {
 const SLOW_GC: Setup = Setup {
     stress: &["gc-threshold"],
     settings: &[
-        "gc.max-write-bytes-per-sec=128B",
+        "gc.max-write-bytes-per-sec=256B",
         // Even under a light load, a follower needs a snapshot after a short outage.
         "raftstore.raft-log-gc-count-limit=8",
         "raftstore.raft-log-gc-threshold=4",
         "raftstore.raft-log-gc-tick-interval=100ms",
         "raftstore.merge-max-log-gap=7",
+        // With TiKV's default window, it would find all entries in its socket instead.
+        "raftstore.raft-max-inflight-msgs=4",
     ],
     ..SMALL
 };
@@ -240,7 +242,12 @@ pub const FIRST_PASS: &[Batch] = &[
     },
     Batch {
         setup: SLOW_GC,
-        probes: &[stalling("deleted-keys", 80, loads::SLOWLY_COLLECTED, "pause-one,partition-one")],
+        probes: &[stalling(
+            "deleted-keys",
+            80,
+            loads::SLOWLY_COLLECTED,
+            "pause@follower,partition@follower",
+        )],
     },
     // A known bug ends this cluster.
     Batch {

@@ -86,7 +86,9 @@ fn named_probes_are_repeated_with_new_seeds_until_the_last_step() {
 fn every_fault_of_a_probe_exists() {
     for probe in FIRST_PASS.iter().flat_map(|round| round.probes) {
         for name in probe.faults.split(',').filter(|name| !name.is_empty()) {
-            assert!(nemesis::Deck::known_names().contains(&name), "{}: {name}", probe.name);
+            let is_aimed = nemesis::FaultSpec::named(name).is_some_and(|spec| spec.is_aimed());
+            let is_known = nemesis::Deck::known_names().contains(&name);
+            assert!(is_aimed || is_known, "{}: {name}", probe.name);
         }
     }
 }

@@ -6,7 +6,7 @@ use futures::{
     FutureExt,
     future::{BoxFuture, join_all},
 };
-use nemesis::{Cluster, RegionId, StoreId, TargetError};
+use nemesis::{Cluster, Region, RegionId, StoreId, TargetError};
 use proto::debugpb::{
     BottommostLevelCompaction, CompactRequest, Db, GetRegionPropertiesRequest,
     debug_client::DebugClient,
@@ -30,11 +30,12 @@ impl UnderTest {
         join_all(stores.into_iter().map(compact)).map(drop).boxed()
     }
 
-    /// Compacts the commit records of the store with this place in the order of ids, if there is one.
-    pub fn compact_commit_records(&self, place: usize) -> BoxFuture<'_, Result<(), TargetError>> {
-        let store = self.places.lock().keys().nth(place).copied();
+    /// Compacts the commit records of a store, if one has this rank. The first leads the fewest of
+    /// the workload's regions.
+    pub fn compact_commit_records(&self, rank: usize) -> BoxFuture<'_, Result<(), TargetError>> {
         async move {
-            let Some(store) = store else { return Ok(()) };
+            let stores = followers_first(&self.regions().await?);
+            let Some(&store) = stores.get(rank) else { return Ok(()) };
             compact_family(&mut self.debug_client(store)?, "write").await
         }
         .boxed()
@@ -110,4 +111,25 @@ async fn in_time<T>(
 ) -> Result<T, TargetError> {
     let response = timeout(COMPACTS_WITHIN, call).await.map_err(failed)?;
     response.map(Response::into_inner).map_err(|status| failed(status.message()))
+}
+
+/// The stores with a voter of these regions, by the number of regions that they lead.
+fn followers_first(regions: &[Region]) -> Vec<StoreId> {
+    let voters: BTreeSet<StoreId> = regions.iter().flat_map(|it| &it.voters).copied().collect();
+    let mut stores = Vec::from_iter(voters);
+    stores.sort_by_key(|store| regions.iter().filter(|it| it.leader == Some(*store)).count());
+    stores
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_store_that_leads_most_regions_comes_last() {
+        let region = |leader| Region { leader, voters: vec![1, 4, 5], ..Region::default() };
+        assert_eq!(followers_first(&[region(Some(1))]), [4, 5, 1]);
+        assert_eq!(followers_first(&[Some(4), Some(4), Some(1), None].map(region)), [5, 1, 4]);
+        assert!(followers_first(&[]).is_empty());
+    }
 }
