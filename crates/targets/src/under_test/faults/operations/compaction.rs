@@ -115,9 +115,14 @@ async fn in_time<T>(
 
 /// The stores with a voter of these regions, by the number of regions that they lead.
 fn followers_first(regions: &[Region]) -> Vec<StoreId> {
-    let voters: BTreeSet<StoreId> = regions.iter().flat_map(|it| &it.voters).copied().collect();
+    let mut voters: BTreeSet<StoreId> = BTreeSet::new();
+    for region in regions {
+        voters.extend(&region.voters);
+    }
+    let regions_led_by =
+        |store: &StoreId| regions.iter().filter(|region| region.leader == Some(*store)).count();
     let mut stores = Vec::from_iter(voters);
-    stores.sort_by_key(|store| regions.iter().filter(|it| it.leader == Some(*store)).count());
+    stores.sort_by_cached_key(regions_led_by);
     stores
 }
 
