@@ -2,7 +2,7 @@
 
 use super::{
     Call, Response, Sequence, Step, Trace, Verb,
-    check::{Symptom, Violation, crash, violations},
+    check::{Symptom, Violation, crash, violations, written_keys},
     known,
     model::Model,
     rows, shrink,
@@ -107,15 +107,21 @@ fn cluster_step(call: &Call) -> Option<ClusterStep> {
     }
 }
 
-/// Returns the changes of the cluster that overlapped the write which a violation has missed.
+/// Returns the changes of the cluster that overlapped a write which a violation may have missed.
 fn steps_during_write(model: &Model<'_>, violation: &Violation) -> Option<BTreeSet<ClusterStep>> {
-    if !matches!(violation.symptom, Symptom::OldValue | Symptom::MissingValue) {
-        return None;
-    }
     let calls = &model.trace.calls;
-    let (key, _) = violation.key?;
-    let write = model.visible(&calls[violation.call?], key)[0].write?;
-    Some(calls.iter().filter(|call| call.overlaps(write)).filter_map(cluster_step).collect())
+    let read = &calls[violation.call?];
+    let keys = match violation.symptom {
+        Symptom::OldValue | Symptom::MissingValue => vec![violation.key?.0],
+        // A checksum does not say which of its keys is wrong.
+        Symptom::WrongChecksum => written_keys(model, read).collect(),
+        _ => return None,
+    };
+    let writes: Vec<&Call> =
+        keys.into_iter().filter_map(|key| model.visible(read, key)[0].write).collect();
+    let changes = calls.iter().filter(|call| cluster_step(call).is_some());
+    let during = changes.filter(|change| writes.iter().any(|write| change.overlaps(write)));
+    Some(during.filter_map(cluster_step).collect())
 }
 
 /// Blames a library that hung or crashed, or whose wrong result came with an injected error. The

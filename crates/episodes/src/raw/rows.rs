@@ -8,6 +8,7 @@ use super::{
 };
 use crate::SequenceRow;
 use plan::episodes::episode::Fate;
+use text::words::counted;
 
 const RUNS_MAX: usize = 4;
 const KEY_CHARS_MAX: usize = 48;
@@ -51,7 +52,8 @@ pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) ->
         if was_idle && marked.is_none() && step.during.is_none() {
             continue;
         }
-        let (request, response) = (request(step, &calls), response(shown, step));
+        let request = request(step, &calls);
+        let response = earlier_successes(shown, &calls) + &response(shown, step);
         if step.verb.is_read() || step.verb.is_write() {
             let is_part = step.verb.is_read() && shown.keys != step.keys();
             let part = if shown.verb != step.verb {
@@ -77,6 +79,15 @@ pub(super) fn rows(sequence: &Sequence, trace: &Trace, marked: Option<usize>) ->
         rows.push(row);
     }
     rows
+}
+
+/// Says how often a repeated write was acknowledged before it failed. Those writes took effect.
+fn earlier_successes(shown: &Call, calls: &[&Call]) -> String {
+    let successes = calls.iter().filter(|call| call.response == Response::Done).count();
+    if !shown.verb.is_write() || shown.response == Response::Done || successes == 0 {
+        return String::new();
+    }
+    format!("ok {}, then ", counted(successes, "time"))
 }
 
 /// Says what happens to the requests of the call in the next row, and under which real condition.

@@ -57,6 +57,30 @@ fn after_writes(read: &serde_json::Value, at_ms: u64, response: Response) -> Opt
 }
 
 #[test]
+fn a_wrong_checksum_names_the_split_during_an_acknowledged_write() {
+    let steps = json!([
+        {"step": "split", "during": {"step": "batch-put", "count": 2, "bytes": 8}},
+        {"step": "checksum", "count": 2},
+    ]);
+    let sequence = sequence("v1", steps);
+    let refused = Response::Refused("an old epoch".into());
+    let calls = vec![
+        call(&sequence, 0, false, 0..9, Done),
+        call(&sequence, 0, true, 1..3, Done),
+        Call { id: 2, ..call(&sequence, 0, true, 4..5, refused) },
+        call(&sequence, 1, false, 10..11, Response::Checksum(Checksum::default())),
+    ];
+    let stored = json!({
+        "number": 1, "episodes": 1, "first-after-ms": 0, "symptom": "wrong-checksum",
+        "sequence": sequence, "trace": Trace { calls, ..Trace::default() },
+    });
+    let finding: RawFinding = serde_json::from_value(stored).expect("its format");
+    let report = finding.reports().expect("well formed").remove(0);
+    assert_eq!(report.steps_during_write, [crate::ClusterStep::Split].into());
+    assert_eq!(report.sequence[1].response, "ok 1 time, then refused: an old epoch");
+}
+
+#[test]
 fn every_kind_of_read_meets_the_same_model() {
     use Symptom::{Malformed, MissingValue, OldValue, PhantomValue, Unreadable, WrongTtl};
     let all = || pairs(&[(0, 1), (1, 2), (3, 1)]);
