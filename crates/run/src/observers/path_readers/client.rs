@@ -15,6 +15,8 @@ use tokio::sync::watch;
 
 /// It rests for twice the time of its last read, within these bounds.
 const REST: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
+/// The tries after healing of a path that has not served yet.
+const FIRST_READ_TRIES: usize = 3;
 /// The number of reads between two loads of the in-memory engine. Faults evict a region for good.
 const READS_PER_LOAD: u64 = 15;
 /// These promise less than a snapshot of values.
@@ -81,6 +83,9 @@ impl PathClient {
     ) -> PathEnd {
         // A restore takes longer as the log grows.
         self.cluster.within = bound / 2;
+        if self.served.is_empty() {
+            return self.read_first_time(client, read, bound);
+        }
         for via in self.served.clone() {
             let began = Instant::now();
             loop {
@@ -88,10 +93,7 @@ impl PathClient {
                 if self.attempt(client, read, via) {
                     break;
                 }
-                if self.cluster.is_abandoned()
-                    || self.cluster.has_lost_server()
-                    || self.tally.first_flaw.is_some()
-                {
+                if self.is_futile() {
                     return PathEnd::NotRead;
                 }
                 if began.elapsed() > bound {
@@ -106,7 +108,37 @@ impl PathClient {
                 std::thread::sleep(REST.1);
             }
         }
-        if self.served.is_empty() { PathEnd::NotRead } else { PathEnd::Served }
+        PathEnd::Served
+    }
+
+    /// Tries a path whose every read the faults have prevented, as churn can with a backup. It can
+    /// still show what they did to the data. It has not stopped serving, so a failure is no stall.
+    fn read_first_time(
+        &mut self,
+        client: &mut Client,
+        read: &Operation,
+        bound: Duration,
+    ) -> PathEnd {
+        let began = Instant::now();
+        for _ in 0..FIRST_READ_TRIES {
+            if self.is_futile() || began.elapsed() > bound {
+                break;
+            }
+            self.cluster.renew_deadline();
+            let via = self.vias.choose(&mut self.rng).copied();
+            if self.attempt(client, read, via) {
+                return PathEnd::Served;
+            }
+            std::thread::sleep(REST.1);
+        }
+        PathEnd::NotRead
+    }
+
+    /// Returns true if further reads can tell nothing.
+    fn is_futile(&self) -> bool {
+        self.cluster.is_abandoned()
+            || self.cluster.has_lost_server()
+            || self.tally.first_flaw.is_some()
     }
 
     /// Undoes what the reader has set up in the cluster.
