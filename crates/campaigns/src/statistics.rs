@@ -92,6 +92,13 @@ impl Runs {
         }
     }
 
+    /// Returns these runs of a bad build as a rate. A run without a verdict counts as a miss: if
+    /// another bug ends all runs that this one spares, the rest would suggest that it always shows.
+    #[must_use]
+    pub(crate) fn as_rate(self) -> Self {
+        Self { valid: self.valid.saturating_add(self.unknown), failed: self.failed, unknown: 0 }
+    }
+
     /// Returns these runs and later ones, of which those with a verdict count.
     #[must_use]
     pub(crate) fn followed_by(self, later: Self) -> Self {

@@ -29,6 +29,8 @@ use crate::{
     earlier_rounds::{self, EarlierRounds},
     replay,
 };
+#[cfg(test)]
+pub(crate) use clue::Clue;
 pub(crate) use deadline::Deadline;
 pub(crate) use journal::{ShrinkJournal, SoughtWithClue};
 use judge::RunVerdict;
@@ -36,7 +38,7 @@ use plan::Plan;
 use run::{interrupt, preflight::consent};
 use run_directory::shown_path;
 pub(crate) use runner::{AttemptObserver, Runner, Stop, Tried};
-pub(crate) use search::{Depth, Search, cut, trigger_alone};
+pub(crate) use search::{Depth, Search, cut, last_faults, trigger_alone};
 use std::{
     path::{Path, PathBuf},
     time::Duration,

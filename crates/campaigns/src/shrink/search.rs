@@ -57,6 +57,11 @@ pub fn trigger_alone(plan: &Plan, clue: &Clue) -> Option<Plan> {
     Suspects::new(plan, clue).repeating(clue.trigger?).filter(|short| short.check().is_ok())
 }
 
+/// Returns a short plan that begins with the faults which were active at the failure.
+pub fn last_faults(plan: &Plan, clue: &Clue) -> Option<Plan> {
+    Suspects::new(plan, clue).short().into_iter().next()
+}
+
 impl Search<'_> {
     /// Searches to the end. `times` is the number of runs that confirm the result.
     pub fn run(&mut self, times: u32) -> Result<(), Stop> {

@@ -1,8 +1,8 @@
 //! Derives *candidates*, the plans that may become a bug's reproducer, from its failed runs.
 //!
-//! A failed plan that is cut after its failure needs no search. A plan that only repeats the event
-//! which the evidence blames is less likely to fail, but much shorter. Each step runs the candidate
-//! that is expected to fail soonest.
+//! A failed plan that is cut after its failure needs no search. A plan with only its last faults, or
+//! with only the event that the evidence blames, is less likely to fail, but much shorter. Each step
+//! runs the candidate that is expected to fail soonest.
 
 use super::{Case, searches};
 use crate::{
@@ -17,7 +17,7 @@ use crate::{
 };
 use plan::Plan;
 use run_directory::RunDirectory;
-use std::path::Path;
+use std::{collections::BTreeSet, path::Path};
 
 /// So many of tonight's failed runs give candidates, the quickest first.
 const RUNS_MAX: usize = 3;
@@ -43,10 +43,8 @@ pub fn new(case: &Case, night: &Path) -> Result<Vec<Candidate>, CampaignError> {
     {
         all.extend(of_search(search, "", night));
     }
-    // The runs of one bug mostly blame the same event, so one such plan is enough.
-    let is_trigger = |candidate: &Candidate| candidate.form == CandidateForm::Trigger;
-    let mut has_trigger = known.iter().any(|own| is_trigger(own) && has_files(own, night));
-    all.retain(|own| !is_trigger(own) || !std::mem::replace(&mut has_trigger, true));
+    let usable = known.iter().filter(|own| has_files(own, night));
+    keep_one_of_each_short_form(&mut all, usable.map(|own| own.form).collect());
     match error {
         Some(error) if all.is_empty() && known.is_empty() => Err(error),
         _ => Ok(all),
@@ -70,7 +68,14 @@ pub fn plan(search: &Search, form: CandidateForm, night: &Path) -> Option<Plan> 
     match form {
         CandidateForm::Cut => Some(shrink::cut(&failed, clue)),
         CandidateForm::Trigger => shrink::trigger_alone(&failed, clue?),
+        CandidateForm::LastFaults => shrink::last_faults(&failed, clue?),
     }
+}
+
+/// The runs of one bug mostly point to the same faults, so more short plans would only delay the
+/// cut ones. `taken` has the forms of the earlier candidates.
+fn keep_one_of_each_short_form(new: &mut Vec<Candidate>, mut taken: BTreeSet<CandidateForm>) {
+    new.retain(|candidate| candidate.form == CandidateForm::Cut || taken.insert(candidate.form));
 }
 
 fn has_files(candidate: &Candidate, night: &Path) -> bool {
@@ -82,8 +87,11 @@ fn of_search(search: &Search, source: &str, night: &Path) -> Vec<Candidate> {
         let seconds = Deadline::within(None).cost(&plan(search, form, night)?, true).as_secs_f64();
         Some(Candidate { search: search.clone(), source: source.into(), form, runs, seconds })
     };
-    let forms =
-        [(CandidateForm::Cut, Runs::ONE_FAILURE), (CandidateForm::Trigger, Runs::default())];
+    let forms = [
+        (CandidateForm::Cut, Runs::ONE_FAILURE),
+        (CandidateForm::Trigger, Runs::default()),
+        (CandidateForm::LastFaults, Runs::default()),
+    ];
     forms.into_iter().filter_map(of_form).collect()
 }
 
@@ -99,4 +107,54 @@ fn search_from(case: &Case, row: &Record, night: &Path) -> Result<Search, Campai
         clue.preceded_by = case.bug.shown.failures.suspects();
     }
     Ok(search)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        attempts::sought,
+        nightly::records::failing_plans::FailingPlans,
+        shrink::{Clue, SoughtWithClue},
+    };
+    use CandidateForm::{Cut, LastFaults};
+    use plan::config::Config;
+
+    /// Returns the candidates of a run that failed after a minute, with no event to blame.
+    fn of_late_failure() -> Vec<Candidate> {
+        let mut config = Config { seed: 3, time_ms: 300_000, ..Config::default() };
+        config.nemesis.faults = vec!["pause-one".into()];
+        let failed = Plan::draw(config).expect("a plan");
+        let at_ms = 60_000;
+        let begun = failed.faults.iter().filter(|fault| fault.begin_ms <= u64::from(at_ms));
+        let clue = Clue { at_ms, lengths_ms: vec![2_000; begun.count()], ..Clue::default() };
+
+        let nights = tempfile::tempdir().expect("a folder");
+        let folder = FailingPlans::of(nights.path()).path().join("triage/search");
+        std::fs::create_dir_all(&folder).expect("a folder");
+        std::fs::write(folder.join("plan.json"), failed.to_json().expect("JSON")).expect("a file");
+        let wanted = SoughtWithClue { sought: sought::tests::any(), clue: Some(clue) };
+        let search = Search { folder: "search".into(), wanted, is_over: false };
+        of_search(&search, "1/standard", &nights.path().join("1"))
+    }
+
+    #[test]
+    fn the_last_faults_of_a_late_failure_get_a_few_runs_before_the_cut_plan() {
+        let [cut, mut short] = of_late_failure().try_into().expect("two candidates");
+        assert_eq!([cut.form, short.form], [Cut, LastFaults]);
+        assert!(short.seconds_per_failure() < cut.seconds_per_failure());
+        short.runs.valid = 3;
+        assert!(short.seconds_per_failure() > cut.seconds_per_failure());
+    }
+
+    #[test]
+    fn only_the_cut_plans_of_further_runs_become_candidates() {
+        let forms = |taken: &[CandidateForm]| {
+            let mut new = [of_late_failure(), of_late_failure()].concat();
+            keep_one_of_each_short_form(&mut new, taken.iter().copied().collect());
+            Vec::from_iter(new.iter().map(|candidate| candidate.form))
+        };
+        assert_eq!(forms(&[]), [Cut, LastFaults, Cut]);
+        assert_eq!(forms(&[Cut, LastFaults]), [Cut, Cut]);
+    }
 }

@@ -18,7 +18,7 @@ const STEPS_MAX: u32 = 60;
 /// The most of them that measure its rate, or wait for it to fail, where passes prove nothing.
 const RATE_STEPS_MAX: u32 = 10;
 /// The passes of candidates in a night that showed their bug, after which the search takes over.
-const CANDIDATE_PASSES_MAX: usize = 4;
+const CANDIDATE_PASSES_MAX: usize = 6;
 /// The further runs of candidates that may lack a verdict.
 const CANDIDATE_RETRIES_MAX: usize = 2;
 /// A search is taken to need so many more steps.

@@ -53,7 +53,7 @@ impl Step<'_> {
         let (runs, tried) = self.run_once(&plan, sought)?;
         self.result.recurred = runs.failed > 0;
         self.result.candidates.push(Candidate { runs, ..candidate.clone() });
-        let rate = Runs { unknown: 0, ..candidate.runs.merge(runs) };
+        let rate = candidate.runs.merge(runs).as_rate();
         if runs.failed == 0 || rate.failed < CONFIRMING_FAILURES {
             tried.attempt.discard();
             return Ok(());

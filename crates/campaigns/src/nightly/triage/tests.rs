@@ -111,6 +111,19 @@ fn a_bug_is_confirmed_then_compared_then_shrunk_and_later_proved_fixed() {
 }
 
 #[test]
+fn a_run_without_a_verdict_lowers_the_rate_only_on_a_build_with_the_bug() {
+    let mut case = new_bug();
+    work(&mut case, Runs::ONE_FAILURE, 1);
+    work(&mut case, NO_VERDICT, 2);
+    work(&mut case, Runs::ONE_FAILURE, 1);
+    let rate = Runs { valid: 2, failed: 3, unknown: 0 };
+    assert_eq!(case.bug.rate(), rate);
+    let mut case = next_night(case, "b");
+    work(&mut case, NO_VERDICT, 2);
+    assert_eq!(case.bug.rate(), rate);
+}
+
+#[test]
 fn the_baseline_waits_while_a_fix_is_being_proved() {
     let mut case = new_bug();
     work(&mut case, Runs::ONE_FAILURE, 3);
@@ -134,7 +147,7 @@ fn the_runs_on_the_baseline_go_on_in_the_next_night() {
 #[test]
 fn a_bug_that_does_not_recur_gets_a_search_and_then_one_run_in_each_night() {
     let mut case = new_bug();
-    assert_eq!(work(&mut case, Runs::ONE_PASS, 99), [Recurs; 5]);
+    assert_eq!(work(&mut case, Runs::ONE_PASS, 99), [Recurs; 7]);
     let mut case = next_night(case, "b");
     assert_eq!(work(&mut case, Runs::ONE_PASS, 99), [Recurs]);
     assert!(case.bug.is_open() && case.bug.plan().is_none());

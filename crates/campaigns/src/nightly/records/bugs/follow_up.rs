@@ -44,13 +44,15 @@ pub struct Candidate {
 }
 
 /// How a candidate differs from the plan that failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CandidateForm {
     /// It ends soon after the failure, so the failed run counts as its first.
     Cut,
     /// Its only faults cause the event that the evidence blames.
     Trigger,
+    /// It begins with the faults that were active at the failure, and has no later ones.
+    LastFaults,
 }
 
 impl Candidate {
@@ -58,9 +60,10 @@ impl Candidate {
         self.search.folder == other.search.folder && self.form == other.form
     }
 
-    /// Returns the expected time until it fails. Without a run, one in four is taken to fail.
+    /// Returns the expected time until it fails. Without a run, one in two is taken to fail. That is
+    /// hopeful, because a reproducer runs about twenty times, so a short one repays a few misses.
     pub fn seconds_per_failure(&self) -> f64 {
-        self.seconds * (f64::from(self.runs.all()) + 2.0) / (f64::from(self.runs.failed) + 0.5)
+        self.seconds * (f64::from(self.runs.all()) + 1.0) / (f64::from(self.runs.failed) + 0.5)
     }
 }
 

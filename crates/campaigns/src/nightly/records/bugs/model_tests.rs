@@ -171,6 +171,7 @@ impl World {
             Validity::Unknown
         } else if self.has(bug, target) && !self.is_old_release && self.random.random_bool(rate) {
             self.shown.insert((bug, target, self.commit));
+            self.first_shown_after.entry((bug, target)).or_insert(self.commits.len() as u32 - 1);
             Validity::Invalid
         } else {
             Validity::Valid
@@ -187,9 +188,6 @@ impl World {
                     Some(own) if own == identity => declared(&issue_name(identity), identity),
                     _ => failed(identity),
                 };
-                self.first_shown_after
-                    .entry((bug, target))
-                    .or_insert(self.commits.len() as u32 - 1);
                 let step = Step { target: settings.target_name(target), ..row.step.clone() };
                 let label = format!("{bug}.{target}");
                 rows.push((Record { label, step, builds: self.builds(), ..row }, bug, target));
@@ -258,7 +256,7 @@ impl World {
         result.undecided = (runs.unknown > 0).then(String::new);
         result.search = Some(best.search.clone());
         result.candidates = new.into_iter().chain([Candidate { runs, ..best.clone() }]).collect();
-        let rate = best.runs.merge(runs);
+        let rate = best.runs.merge(runs).as_rate();
         if runs.failed == 0 || rate.failed < CONFIRMING_FAILURES {
             return result;
         }

@@ -446,11 +446,11 @@ impl Bug {
     fn add_runs(&mut self, runs: Runs, observation: &Observation) {
         let Observation { at, origin, build, .. } = observation;
         let place = self.place_of(origin);
-        let mut measured = Runs { unknown: 0, ..runs };
+        let mut measured = runs.as_rate();
         if runs.failed > 0 {
             let target = self.showed(observation);
             remember(&mut target.reproduced_on, build.clone());
-            measured.valid = runs.valid.saturating_add(std::mem::take(&mut target.streak));
+            measured.valid = measured.valid.saturating_add(std::mem::take(&mut target.streak));
         } else {
             let Some(place) = place else { return };
             let target = &mut self.targets[place];
