@@ -8,7 +8,7 @@ use crate::{
     markdown_text::{Place, literal},
 };
 use cluster_settings::profile::Profile;
-use findings::{known, known_names};
+use findings::{BugId, known, known_names};
 use judge::Verdict;
 use plan::{
     Plan,
@@ -43,12 +43,18 @@ pub(crate) fn path(run: &RunDirectory) -> PathBuf {
 
 /// Writes the report of a run, if it failed.
 pub fn write(run: &RunDirectory) -> Result<(), CampaignError> {
+    write_about(run, None)
+}
+
+/// Like [`write()`], but the report's title names this bug, if the run has shown several.
+pub(crate) fn write_about(run: &RunDirectory, bug: Option<&BugId>) -> Result<(), CampaignError> {
     // The plan in the directory has the key prefix that the run used.
     let plan = Plan::read(&run.plan())?;
     let has_failed = |it: &Verdict| it.failure().is_some();
-    let Some(judged) = text::complain(Verdict::read(run)).flatten().filter(has_failed) else {
+    let Some(mut judged) = text::complain(Verdict::read(run)).flatten().filter(has_failed) else {
         return Ok(());
     };
+    judged.findings.sort_by_key(|finding| bug != Some(&BugId::undeclared(finding)));
     let text = with_rounds(text(&plan, &judged, &log_lines(run)), &run.plan());
     Ok(write_whole(&path(run), text.as_bytes())?)
 }

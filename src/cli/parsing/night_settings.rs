@@ -146,6 +146,8 @@ fn parse_baseline(text: &str) -> Result<Config, Rejection> {
         words(text)?
     } else if text.starts_with("--client-command") {
         [vec!["embedded".into()], words(text)?].concat()
+    } else if path.is_file() && path.ends_with("tikv-server") {
+        return Err(Rejection::because("name the directory that has tikv-server and pd-server"));
     } else if path.is_file() {
         vec!["embedded".into(), "--client-command".into(), shell_word(text)]
     } else if path.is_dir() {
@@ -155,7 +157,7 @@ fn parse_baseline(text: &str) -> Result<Config, Rejection> {
         vec!["binaries".into(), format!("--version={text}")]
     } else {
         return Err(Rejection::because(
-            "it is neither a target, a directory nor a release such as v8.5.7",
+            "it is neither a target, an existing directory nor a release such as v8.5.7",
         ));
     };
     let flags = [vec!["--nemesis=none".into(), "--target".into()], target].concat();

@@ -172,7 +172,7 @@ impl Evidence<'_> {
             && passed.runs > 0
         {
             let with = passed.with(trigger);
-            let all = counted(passed.runs, "passing run");
+            let all = counted(passed.runs, "passing test");
             let meaning = if with < passed.runs.div_ceil(2) {
                 "which supports this"
             } else {

@@ -39,7 +39,7 @@ fn the_restart_that_all_failures_share_is_the_trigger_with_its_counts() {
     assert_eq!(
         diagnosis.trigger_sentence(),
         "a restart: 3 of 3 failures followed a restart on the suspected store; \
-         1 of 2 passing runs had a fault that causes a restart, so that alone is not enough"
+         1 of 2 passing tests had a fault that causes a restart, so that alone is not enough"
     );
     assert_eq!(answer(&leads[..2], None), (None, None));
 }

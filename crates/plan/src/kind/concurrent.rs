@@ -5,6 +5,9 @@ use crate::{Plan, config::Config};
 use nemesis::Deck;
 use text::words::counted;
 
+/// A description with more kinds of faults leaves out whom each is aimed at.
+const AIMED_KINDS_MAX: usize = 6;
+
 /// Concurrent clients under scheduled faults. The other kinds say how they differ from it.
 pub const SCHEDULE: Traits = Traits {
     flag: None,
@@ -49,14 +52,24 @@ pub const SCENARIO: Traits = Traits {
 };
 
 fn describe(plan: &Plan) -> String {
-    let kinds: Vec<&str> =
+    let mut kinds: Vec<&str> =
         plan.planned().into_keys().filter(|it| *it != Deck::LOSE_STORE).collect();
+    if kinds.len() > AIMED_KINDS_MAX {
+        kinds = kinds.into_iter().map(without_aim).collect();
+        kinds.sort_unstable();
+        kinds.dedup();
+    }
     let faults = match plan.scenario() {
         Some(scenario) => format!("scenario {}", scenario.name.name()),
         None if kinds.is_empty() => "no faults".into(),
         None => format!("{} ({})", counted(plan.faults.len() as u64, "fault"), kinds.join(", ")),
     };
     with_size(plan, &faults)
+}
+
+/// Returns `stall` for `stall@leader=apply`.
+fn without_aim(fault: &str) -> &str {
+    fault.split_once('@').map_or(fault, |(name, _)| name)
 }
 
 /// Adds the size of the workload and the cluster to a description of the faults.
@@ -76,4 +89,21 @@ pub(super) fn with_size(plan: &Plan, faults: &str) -> String {
         counted(workload.keys, "key"),
         *time_ms as f64 / 1e3
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_short_list_of_faults_has_their_aims() {
+        let config = Config { seed: 3, time_ms: 300_000, ..Config::default() };
+        let mut plan = crate::Request::default().plan(config).expect("a plan");
+        plan.name_its_faults();
+        let long = describe(&plan);
+        assert!(long.matches("stall").count() == 1 && !long.contains('@'), "{long}");
+        plan.faults.retain(|scheduled| scheduled.fault.name.starts_with("stall"));
+        plan.faults.truncate(2);
+        assert!(describe(&plan).contains("(stall@"), "{}", describe(&plan));
+    }
 }

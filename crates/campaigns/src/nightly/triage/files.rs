@@ -115,7 +115,7 @@ impl Files<'_> {
         let builds = Build::all_of(&plan.config, &self.case.target);
         let of_baseline = baseline.into_iter().flat_map(|baseline| &baseline.builds);
         facts.extend(builds.iter().chain(of_baseline).map(ToString::to_string));
-        bug_report::write(&run)?;
+        bug_report::write_about(&run, reproducer.found.as_ref().map(Found::undeclared_identity))?;
         bug_report::note_smallest(run.path(), plan, earlier, &facts)?;
         let command = result.command(Path::new("")).unwrap_or_default();
         run_archive::write(&run, &command, &archive)?;

@@ -70,7 +70,7 @@ impl<'a> Card<'a> {
     }
 
     fn add_failure(&mut self) {
-        let BugView { found, symptoms, duplicates, .. } = self.bug;
+        let BugView { found, duplicates, .. } = self.bug;
         let age = if self.row.is_some() { "" } else { "(from an earlier night) " };
         self.add(
             "what",
@@ -80,7 +80,7 @@ impl<'a> Card<'a> {
             self.add("why?", found.why.as_deref().map_or_default(shortened));
         }
         self.add_diagnosis();
-        self.add("also as", symptoms.values().cloned().collect::<Vec<_>>().join(", "));
+        self.add("also as", self.bug.other_titles().join(", "));
         self.add("merged", duplicates.keys().cloned().collect::<Vec<_>>().join(", "));
         self.add_links();
     }
@@ -157,8 +157,8 @@ impl<'a> Card<'a> {
     }
 
     fn add_reproducer(&mut self, summary: &Summary) {
-        let tonight = summary.triage_of(&self.bug.key);
-        self.lines.extend(triage_lines::of_bug(self.bug, tonight, &summary.name));
+        let tonight: Vec<_> = self.bug.keys().filter_map(|key| summary.triage_of(key)).collect();
+        self.lines.extend(triage_lines::of_bug(self.bug, &tonight, &summary.name));
     }
 }
 

@@ -7,7 +7,9 @@ use crate::{
     ledger::{Build, Program},
     markdown_text::{Place, literal, prose},
     nightly::records::{
-        bugs::{BugView, OnBaseline, QUIET_DAYS, Reproduced, ReproducerReport, SeeAlso, State},
+        bugs::{
+            BugView, Evidence, OnBaseline, QUIET_DAYS, Reproduced, ReproducerReport, SeeAlso, State,
+        },
         summary::Summary,
     },
     statistics::Comparison,
@@ -72,7 +74,8 @@ fn title(BugView { found, diagnosis, .. }: &BugView) -> String {
     }
 }
 
-fn failure(BugView { found, symptoms, .. }: &BugView) -> String {
+fn failure(bug: &BugView) -> String {
+    let found = &bug.found;
     let what = found.what.as_ref().unwrap_or(&found.reason);
     // All that an episode says of a crash is the server's message.
     let is_message =
@@ -80,8 +83,8 @@ fn failure(BugView { found, symptoms, .. }: &BugView) -> String {
     let introduction = if is_message { "a server crashed with this message: " } else { "" };
     let mut clauses = vec![format!("in a test by jepsen-tikv, {introduction}{what}")];
     clauses.extend(found.why.clone());
-    if !symptoms.is_empty() {
-        let names: Vec<String> = symptoms.values().cloned().collect();
+    let names = bug.other_titles();
+    if !names.is_empty() {
         clauses.push(format!("the same bug has also shown as {}", listed(&names)));
     }
     sentences(&clauses)
@@ -247,20 +250,32 @@ fn builds(summary: &Summary) -> String {
     summary.builds.iter().map(item).collect::<Vec<_>>().join("\n")
 }
 
-fn evidence(BugView { found, evidence, .. }: &BugView) -> Vec<String> {
+fn evidence(bug: &BugView) -> Vec<String> {
+    let found = &bug.found;
     let mut paragraphs = Vec::new();
     if !found.example.is_empty() {
         let lines = found.example.iter().map(|line| literal(line, Place::Block));
         paragraphs.push("This is the tester's account of one failure.".into());
         paragraphs.push(lines.collect::<Vec<_>>().join("\n"));
     }
-    paragraphs.extend(evidence.as_ref().map(|run| {
+    paragraphs.extend(archive_of_account(bug).map(|run| {
         format!(
             "The history and the logs of a failed run are in {}. `jepsen-tikv check` reads that archive.",
             in_results(&run.archive, &run.night)
         )
     }));
     paragraphs
+}
+
+/// The account of a bug is that of its reproducer's run, or else of a test's.
+fn archive_of_account(bug: &BugView) -> Option<Evidence> {
+    if let Some(Reproduced { night, result }) = &bug.triage
+        && let Some(report) = &result.reproducer
+        && report.found.as_ref().is_some_and(|own| own.example == bug.found.example)
+    {
+        return Some(Evidence { night: night.clone(), archive: report.archive.clone() });
+    }
+    bug.evidence.clone()
 }
 
 fn in_results(file: &str, night: &str) -> String {
@@ -332,6 +347,7 @@ mod tests {
                 plan: "1 fault".into(),
                 runs,
                 seconds: 20.0,
+                found: Some(night.bugs[0].found.clone()),
                 ..ReproducerReport::default()
             }),
             replay_flags: flags.split(' ').map(Into::into).collect(),
@@ -349,6 +365,7 @@ mod tests {
             "\nThe reproducer is a plan of this size: 1 fault. It failed in 3 of 3 runs, after about 20 s.\n",
             "\nThis is a regression. The reproducer failed in 0 of 8 runs on the baseline.\n",
             "Its file is `failing/reproducer.a.zip`, among",
+            "the logs of a failed run are in `failing/reproducer.a.zip`",
             "\n    jepsen-tikv replay reproducer.a.zip --tikv-server PATH --client-command=COMMAND\n",
             "\n- client worker: unidentified\n",
         ] {

@@ -65,6 +65,9 @@ fn progress(step: &Triaged, bug: &Bug) -> String {
     if step.candidates.is_empty() {
         return format!("the search found no reproducer in {}", tries(step.tries));
     }
+    if bug.plan().is_some() && bug.follow_up.candidates.is_empty() {
+        return "it was merged with a record that has a reproducer".into();
+    }
     let candidates = bug.follow_up.candidates.iter();
     let runs = candidates.map(|candidate| candidate.runs).fold(Runs::default(), Runs::merge);
     format!("no reproducer yet: its plans failed in {}", share(runs))
@@ -81,9 +84,10 @@ fn passes(step: &Triaged, bug: &Bug) -> String {
     }
 }
 
-/// Returns the lines about a bug's reproducer, baseline and fix. `tonight` is the total of its steps
-/// in the night of the name `night`.
-pub fn of_bug(bug: &BugView, tonight: Option<&Triaged>, night: &str) -> Vec<Line> {
+/// Returns the lines about a bug's reproducer, baseline and fix. `totals` has the steps under each of
+/// its keys in the night of the name `night`, its own key first.
+pub fn of_bug(bug: &BugView, totals: &[&Triaged], night: &str) -> Vec<Line> {
+    let tonight = totals.first();
     let mut lines = Vec::new();
     let mut add = |label, text| lines.push(Line { label, text });
     if let Some(reproduced) = &bug.triage
@@ -98,7 +102,7 @@ pub fn of_bug(bug: &BugView, tonight: Option<&Triaged>, night: &str) -> Vec<Line
             add("rate", format!("failed in {} on builds with the bug", share(runs)));
         }
         if let Some(baseline) = &reproduced.result.baseline {
-            let was_asked_tonight = tonight.is_some_and(|total| total.baseline.is_some());
+            let was_asked_tonight = totals.iter().any(|total| total.baseline.is_some());
             let age = if was_asked_tonight { "" } else { "(from an earlier night) " };
             add("baseline", format!("{age}{}", baseline.sentence()));
         }
@@ -176,7 +180,7 @@ mod tests {
     use std::path::Path;
 
     fn text(tonight: &Triaged) -> String {
-        let lines = of_bug(&BugView::default(), Some(tonight), "night").into_iter();
+        let lines = of_bug(&BugView::default(), &[tonight], "night").into_iter();
         lines.map(|line| format!("{}: {}", line.label, line.text)).collect::<Vec<_>>().join("\n")
     }
 

@@ -11,7 +11,7 @@ use crate::{
         steps::recorder,
         views::card::Card,
     },
-    statistics::Runs,
+    statistics::{Comparison, Runs},
 };
 use explain::{
     Cause,
@@ -123,6 +123,32 @@ fn a_reproducer_that_decides_the_cause_merges_two_records_and_loses_nothing() {
     fs::remove_dir_all(folder.path().join("failing-plans/bugs")).expect("removed");
     let restored = folder.bugs();
     assert!(restored.0.len() == 1 && restored.with_key(&duplicate).is_some(), "{restored:?}");
+}
+
+#[test]
+fn a_merged_record_keeps_the_reproducer_that_the_baseline_has_answered() {
+    let undecided = caused("b", "isolation/x", either([WriteDuringSplit, AfterMerge]));
+    let mut folder = Folder::new();
+    let mut night = folder.night(vec![caused("a", "old-value", SPLIT), undecided.clone()]);
+    reproduce(&mut night, "a", 9, &caused("", "old-value", SPLIT));
+    let baseline = OnBaseline { answer: Comparison::Regression, ..OnBaseline::default() };
+    let compared = Triaged {
+        label: "triage.a".into(),
+        key: key_of(&night, "a"),
+        target: "embedded-1".into(),
+        rechecked_plan: Some("a".into()),
+        baseline: Some(baseline),
+        ..Triaged::default()
+    };
+    recorder::triaged(&mut night, compared).expect("noted");
+    reproduce(&mut night, "b", 9, &caused("", "isolation/x", SPLIT));
+
+    let summary = summarize::summary(&night);
+    let [bug] = &summary.bugs[..] else { panic!("not merged: {:?}", listed(&night)) };
+    assert_eq!(bug.key, key_of(&night, "b"));
+    let lines = Card::of(bug, &summary, Path::new("")).lines;
+    let line = lines.iter().find(|line| line.label == "baseline").expect("an answer");
+    assert!(line.text.starts_with("regression"), "{}", line.text);
 }
 
 #[test]

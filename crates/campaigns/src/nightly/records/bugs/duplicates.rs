@@ -4,7 +4,7 @@
 //! within it, so its key, its reproducer and its archives are not lost.
 
 use super::{Bug, Bugs, OnTarget, Shown, StoredPlan, record::Evidence};
-use crate::ledger::Found;
+use crate::{ledger::Found, statistics::Comparison};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +18,14 @@ pub struct Duplicate {
     /// The reproducer that the merged record does not use. Summaries leave it out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub plan: Option<StoredPlan>,
+}
+
+/// How far triage has come. A merged record continues with the reproducer that has come furthest.
+#[derive(PartialEq, PartialOrd)]
+enum Progress {
+    NoReproducer,
+    Reproduced,
+    ComparedWithBaseline,
 }
 
 impl Bugs {
@@ -77,7 +85,7 @@ impl Bug {
     pub(super) fn absorb(&mut self, mut other: Self) {
         let mut archives = [self.archives(), other.archives()].concat();
         // The runs of two plans cannot be added up, so the proof of a fix follows only one.
-        if self.plan().is_none() && other.plan().is_some() {
+        if other.progress() > self.progress() {
             std::mem::swap(&mut self.reproducer, &mut other.reproducer);
             std::mem::swap(&mut self.search, &mut other.search);
             std::mem::swap(&mut self.targets, &mut other.targets);
@@ -113,6 +121,15 @@ impl Bug {
         archives.retain(|archive| !named.contains(archive));
         self.duplicates.extend(other.duplicates);
         self.duplicates.insert(other.key, Duplicate { title, archives, plan });
+    }
+
+    fn progress(&self) -> Progress {
+        let answer = self.on_baseline().map_or_default(|baseline| baseline.answer);
+        match self.plan() {
+            None => Progress::NoReproducer,
+            Some(_) if answer == Comparison::Undecided => Progress::Reproduced,
+            Some(_) => Progress::ComparedWithBaseline,
+        }
     }
 
     fn absorb_symptoms(&mut self, other: &Self) {

@@ -49,6 +49,6 @@ pub use observation::Observation;
 pub use on_baseline::OnBaseline;
 pub use on_target::OnTarget;
 pub use plans::{Search, StoredPlan};
-pub use record::{Bug, Reproduced, Reproducer, Shown};
+pub use record::{Bug, Evidence, Reproduced, Reproducer, Shown};
 pub use triaged::{QuestionKind, ReproducerReport, Triaged};
 pub use view::{BugView, Links, State, Tonight};

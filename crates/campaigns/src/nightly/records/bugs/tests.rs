@@ -184,7 +184,10 @@ fn a_bug_that_never_recurs_is_closed_but_not_fixed_and_reopens() {
     }
     for _ in 0..9 {
         let state = folder.states(&[], None);
-        assert!(state.ends_with("closed once it has not shown for 30 days"), "{state}");
+        assert!(
+            state.ends_with("closed once it has not shown for 30 days and 10 nightly runs"),
+            "{state}"
+        );
     }
     let results = folder.night(Vec::new());
     let summary = outputs::publish(&results, false).expect("written");

@@ -3,7 +3,7 @@
 
 use super::{
     Bug, Bugs, Index, Moment, OnTarget, QUIET_DAYS, Reproduced, SeeAlso, TestedBuild, Triaged,
-    duplicates::Duplicate, on_target::Fixed, record::Evidence,
+    duplicates::Duplicate, follow_up::QUIET_NIGHTS, on_target::Fixed, record::Evidence,
 };
 use crate::{
     ledger::{Found, Record, RunOutcome},
@@ -174,6 +174,18 @@ impl BugView {
         !self.found.known && self.state < State::Closed
     }
 
+    /// Returns its key, and then those of the records that were merged into it.
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(&self.key).chain(self.duplicates.keys()).map(String::as_str)
+    }
+
+    /// Returns the titles of its other symptoms. Two symptoms can have one title.
+    pub fn other_titles(&self) -> Vec<String> {
+        let mut titles = BTreeSet::from_iter(self.symptoms.values().cloned());
+        titles.remove(&self.found.title);
+        Vec::from_iter(titles)
+    }
+
     /// Returns true if it showed in this night, or was fixed or closed in it.
     pub fn is_news_of(&self, night: &str) -> bool {
         let resolved = self.fixed.as_ref().map(|proof| &proof.on).or(self.closed.as_ref());
@@ -265,7 +277,9 @@ impl Tonight<'_> {
             let why = "no plan has always shown it here; once you have fixed it, pass --fixed";
             return Vec::from_iter((!has_rate).then(|| why.into()));
         }
-        let closing = format!("it is closed once it has not shown for {QUIET_DAYS} days");
+        let closing = format!(
+            "it is closed once it has not shown for {QUIET_DAYS} days and {QUIET_NIGHTS} nightly runs"
+        );
         if bug.plans.is_empty() {
             return vec![format!("no saved plan repeats it; {closing}")];
         }

@@ -209,6 +209,11 @@ impl Summary {
         if count(State::Closed) > 0 {
             parts.push(format!("{} closed", count(State::Closed)));
         }
+        let not_seen =
+            self.bugs.iter().filter(|bug| bug.is_open() && !bug.state.has_shown()).count();
+        if not_seen > 0 {
+            parts.push(format!("{not_seen} not seen but still open"));
+        }
         let known_shown = known.iter().filter(|bug| bug.state.has_shown()).count();
         if known_shown > 0 {
             parts.push(counted(known_shown, "known bug"));
