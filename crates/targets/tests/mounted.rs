@@ -134,7 +134,7 @@ impl Place {
 
 fn hung_backup_storage(_: &Place) {
     let storage = BackupStorage::new().expect("a directory");
-    let blocked_upload = |name: &str| {
+    let blocked_upload = |name: &str, wait_ms: u64| {
         storage.hang().expect("mounted");
         let mut touch = Command::new("touch").arg(storage.link().join(name)).spawn().expect("runs");
         let until = Instant::now() + PATIENCE;
@@ -144,18 +144,25 @@ fn hung_backup_storage(_: &Place) {
             sleep(Duration::from_millis(20));
         }
         // The request may not have reached the file system's thread yet.
-        sleep(Duration::from_millis(200));
+        sleep(Duration::from_millis(wait_ms));
         assert!(
             touch.try_wait().expect("it runs").is_none() && !storage.files().join(name).exists()
         );
         touch
     };
-    for name in ["first", "second"] {
-        let mut touch = blocked_upload(name);
-        assert_eq!(storage.restore().expect("healed").as_deref(), Some("1 operation waited"));
-        assert!(touch.wait().expect("it ends").success() && storage.files().join(name).exists());
+    for upload in ["first", "second"] {
+        // On a busy machine, that thread can take seconds to get the request.
+        let effect = [200, 2_000, 10_000].into_iter().find_map(|wait_ms| {
+            let name = format!("{upload}-{wait_ms}");
+            let mut touch = blocked_upload(&name, wait_ms);
+            let effect = storage.restore().expect("healed");
+            assert!(touch.wait().expect("it ends").success());
+            assert!(storage.files().join(name).exists());
+            effect
+        });
+        assert_eq!(effect.as_deref(), Some("1 operation waited"));
     }
-    let mut touch = blocked_upload("last");
+    let mut touch = blocked_upload("last", 200);
     drop(storage);
     touch.wait().expect("dropping the storage ends its hang");
 }
