@@ -131,8 +131,7 @@ impl Purpose {
     fn worth(self) -> f64 {
         match self {
             Self::Required | Self::NewBug => 16.0,
-            Self::OldBug => 11.0,
-            Self::Round | Self::Cell => 8.0,
+            Self::OldBug | Self::Round | Self::Cell => 8.0,
             Self::Shrinking | Self::MissingProbe => 4.0,
             Self::OtherProbe => 2.0,
             Self::Repetition | Self::DeclaredBug => 1.0,

@@ -301,10 +301,9 @@ fn rounds_that_only_repeat_a_failure_lose_value() {
 }
 
 #[test]
-fn a_night_on_a_repaired_build_has_time_for_rounds_and_for_proofs() {
+fn a_night_on_a_repaired_build_gives_a_third_of_its_time_to_rounds() {
     let mut random = ChaCha8Rng::seed_from_u64(1);
-    // The standard test and the first run of each reproducer take a larger part of a short night.
-    for (minutes, rounds_s_min) in [(10, 150), (30, 600), (60, 1_200)] {
+    for minutes in [10, 30, 60] {
         let nightly = Nightly::new(minutes, 1);
         for _ in 0..10 {
             let count = random.random_range(1..=minutes / 5 + 1);
@@ -317,8 +316,8 @@ fn a_night_on_a_repaired_build_has_time_for_rounds_and_for_proofs() {
                 bugs.iter().map(|bug| bug.step_s * u64::from(bug.questions[0].1)).sum();
             let night = world(bugs.clone()).play(&nightly);
             let [rounds_s, proofs_s] = [night.sum_s(is_round), night.sum_s(asks(&[IsFixed]))];
-            assert!(rounds_s >= rounds_s_min, "{rounds_s} s of {minutes} min: {bugs:?}");
-            assert!(proofs_s >= needed_s.min(minutes * 60 / 3), "{proofs_s} s: {bugs:?}");
+            assert!(3 * rounds_s >= minutes * 60, "{rounds_s} s of {minutes} min: {bugs:?}");
+            assert!(proofs_s >= needed_s.min(minutes * 60 / 8), "{proofs_s} s: {bugs:?}");
         }
     }
 }
