@@ -153,9 +153,12 @@ pub(crate) fn announced(
     header.promises(promise).then_some(evidence)
 }
 
+/// The name of a [`missing`] finding. A damaged record has a name of its own.
+pub(crate) const MISSING: &str = "missing evidence";
+
 /// A finding for evidence that is missing, empty, cut short or partial.
 pub(crate) fn missing(sentence: impl Into<String>) -> Finding {
-    Finding::new(Kind::MissingEvidence, "missing evidence", sentence)
+    Finding::new(Kind::MissingEvidence, MISSING, sentence)
 }
 
 /// An inconclusive finding for something that was attempted often and never worked, when the run

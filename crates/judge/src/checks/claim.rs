@@ -69,9 +69,6 @@ impl From<Finding> for Claim {
 }
 
 impl Premise {
-    /// The premise of a finding that the reads after healing are missing: no server was ever gone
-    /// for good, since the run would then have cut those reads short.
-    pub const FINAL_READS: Self = Self::NoLoss { at_ns: u64::MAX };
     /// How far back the observations of a stall are assumed to reach if its length was not
     /// recorded.
     pub const WAIT_NS_MAX: u64 = 120 * SECOND_NS;

@@ -7,7 +7,6 @@
 use crate::{
     checks::{
         check::{Check, Outcome, missing},
-        claim::{Claim, Premise},
         facts::Facts,
     },
     measurements::key_count::CountFinder,
@@ -56,7 +55,7 @@ impl Check for KeyCountCheck {
         let mut outcome = Outcome::default().covering("counts", finished);
         if finished < 2 && self.obliged(facts.header).is_some() {
             let gap = missing("the key count did not finish, so lost keys could go undetected");
-            outcome.claims.push(Claim::new(gap, [Premise::FINAL_READS]));
+            outcome.findings.push(gap);
         }
         outcome.with_report(counts)
     }

@@ -91,10 +91,15 @@ impl Check for ReplicaCheck {
         }
         if facts.header.promises(ReplicaWatch::PROMISE) && self.watched.replicas == 0 {
             let gap = missing("no replicas were compared while the clients worked");
-            outcome.claims.push(Claim::new(gap, [Premise::FullLength, Premise::FINAL_READS]));
+            outcome.claims.push(Claim::new(gap, [Premise::FullLength]));
         }
         if self.is_damaged {
-            outcome.findings.push(missing("a comparison of replicas is malformed"));
+            let sentence = "a comparison of replicas is malformed";
+            outcome.findings.push(Finding::new(
+                Kind::MissingEvidence,
+                "malformed record",
+                sentence,
+            ));
         }
         outcome.with_report(comparison)
     }
@@ -119,7 +124,7 @@ fn outcome(comparison: &ReplicaComparison, facts: &Facts<'_>) -> Outcome {
         // A store's exit is a finding already, even if PD has not noticed it by the end of the run.
         let own = store.map(|store| Premise::StoreUp { store });
         let is_first = Premise::NoFinding(|it| it.check == NAME);
-        let premises = [Premise::Healthy, is_first, Premise::FINAL_READS];
+        let premises = [Premise::Healthy, is_first];
         Claim::new(missing(sentence), own.into_iter().chain(premises))
     };
     let skipped = unread.map(|it| match it.store {

@@ -8,7 +8,7 @@ use crate::{
     Verdict,
     checks::{
         Listed,
-        check::{Outcome, missing},
+        check::{MISSING, Outcome, missing},
         claim::{Claim, Premise},
         facts::Facts,
     },
@@ -19,8 +19,9 @@ use crate::{
 use evidence::Header;
 use findings::{Coverage, Severity};
 
-/// The checks that read from the stores after healing.
-const FINAL_READS: [&str; 4] = ["key-count", "transactions", "replicas", "expiry"];
+/// The checks that complete their evidence from the stores after healing. A server that is gone for
+/// good cuts that short, and so explains whatever they miss.
+const FINAL_READS: [&str; 5] = ["key-count", "transactions", "replicas", "expiry", "change-feed"];
 
 /// Adds the outcome of each check to a verdict that has the measurements, and applies excuses.
 ///
@@ -59,7 +60,13 @@ pub(super) fn conclude(
         let found_nothing = claims.iter().all(|claim| claim.finding.severity == Severity::Leak);
         let saw_no_evidence = found_nothing && covered.values().all(|count| *count == 0);
         if saw_no_evidence && let Some(evidence) = obliged {
-            claims.push(missing_evidence(name, evidence));
+            let gap = missing(format!("the history lacks {evidence}"));
+            claims.push(Claim::new(gap, [Premise::Healthy]));
+        }
+        if FINAL_READS.contains(&name) {
+            for claim in claims.iter_mut().filter(|claim| claim.finding.name == MISSING) {
+                claim.premises.push(Premise::NoLoss { at_ns: u64::MAX });
+            }
         }
         stage.admit(name, claims, &mut verdict);
         if obliged.is_some() || !covered.is_empty() {
@@ -89,14 +96,4 @@ fn facts<'a>(verdict: &'a Verdict, stage: &Stage<'a>, traffic: &'a Traffic) -> F
         interleavings: verdict.reports.interleavings.as_ref(),
         liveness: verdict.reports.liveness.as_ref(),
     }
-}
-
-/// Returns the finding that a check saw none of its promised evidence. It is excused if the run
-/// could not collect that evidence, because the cluster stayed unhealthy or lost a server.
-fn missing_evidence(check: &str, evidence: &str) -> Claim {
-    let mut premises = vec![Premise::Healthy];
-    if FINAL_READS.contains(&check) {
-        premises.push(Premise::FINAL_READS);
-    }
-    Claim::new(missing(format!("the history lacks {evidence}")), premises)
 }

@@ -7,7 +7,6 @@
 use crate::{
     checks::{
         check::{Check, Outcome, SoFar, missing, vacuous},
-        claim::{Claim, Premise},
         facts::Facts,
     },
     measurements::transactions::{PromiseFinder, TransactionsSeen},
@@ -57,12 +56,7 @@ impl Check for TransactionCheck {
 
     fn finish(self, _: &Facts<'_>) -> Outcome<Self::Report> {
         let Some(seen) = self.0.map(PromiseFinder::finish) else { return Outcome::default() };
-        // Unread keys are excused if the loss of a server cut the final reads short.
-        let claim = |finding: Finding| {
-            let is_unread = finding.kind == Kind::MissingEvidence;
-            Claim::new(finding, is_unread.then_some(Premise::FINAL_READS))
-        };
-        Outcome::claiming(violation(&seen).into_iter().chain(gaps(&seen)).map(claim))
+        Outcome::of(violation(&seen).into_iter().chain(gaps(&seen)))
             .covering("keys read again", seen.keys.saturating_sub(seen.unread))
             .covering("invariants", seen.promise.as_ref().map_or(0, |invariant| invariant.looks))
             .with_report(Some(seen))

@@ -144,6 +144,20 @@ fn a_known_crash_explains_an_unhealthy_cluster_only_while_its_server_is_the_one_
 }
 
 #[test]
+fn a_known_crash_explains_a_feed_that_was_not_awaited_but_not_a_damaged_one() {
+    let sample = samples::all().iter().find(|it| it.check == "change-feed").expect("a sample");
+    let mut run = sample.complete.clone().with(&sample.others);
+    assert_eq!(run.assess().result(), Valid);
+    run.feed.retain(|line| !line.contains("settled"));
+    assert!(!is_tolerated(&run));
+    let mut run = run.with(&known_crash(5, 3));
+    run.header.insert("follower-reads".into(), true.into());
+    assert!(is_tolerated(&run));
+    run.feed.insert(1, "{".into());
+    assert!(!is_tolerated(&run));
+}
+
+#[test]
 fn a_server_that_is_back_explains_no_outage_that_goes_on() {
     let crash = json!({
         "process": "pd1", "diagnosis": { "kind": "crash", "message": KNOWN_PANIC, "repair": "done" }
