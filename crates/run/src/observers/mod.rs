@@ -80,7 +80,7 @@ pub(crate) fn promises(plan: &Plan, builds: &[ServerBuild]) -> Vec<Promise> {
         (ReadPathsReport::PROMISE, plan.row_prefix().is_some()),
         (LogFlush::PROMISE, path_readers::has_log_backup(plan, builds)),
         (Promise::REPLICA_COMPARISON, inspection::compares_replicas(plan)),
-        (ReplicaWatch::PROMISE, replica_watch::is_needed(plan)),
+        (ReplicaWatch::PROMISE, replica_watch::is_promised(plan)),
         (DeletedKeys::PROMISE, deleted_keys::are_needed(plan)),
         (Promise::SLOW_GC, deleted_keys::has_slow_gc(plan)),
         (Trace::PROMISE, plan.is_administered_round()),

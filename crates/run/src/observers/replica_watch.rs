@@ -31,6 +31,12 @@ pub(super) fn is_needed(plan: &Plan) -> bool {
         && !config.target.needs_idle_regions()
 }
 
+/// Returns true if the run is not valid without one comparison. A run that only repeats a failure of
+/// another kind can be a few seconds of faults, in which none ends.
+pub(super) fn is_promised(plan: &Plan) -> bool {
+    is_needed(plan) && !plan.execution.is_brief
+}
+
 impl<'a> Watcher<'a> {
     pub fn new(session: &'a Session<'a>) -> Option<Self> {
         is_needed(session.stage.plan).then_some(Self(session))
@@ -71,5 +77,24 @@ async fn compare_until_different(session: &Session<'_>, replicas: &mut u64) {
             return recording.note(&ReplicaWatch { replicas: 0, differences: result.differences });
         }
         sleep(BETWEEN_COMPARISONS).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use plan::config::{BinariesConfig, ClientName, Config, TargetConfig, WorkloadName};
+
+    #[test]
+    fn a_run_that_repeats_another_failure_watches_but_can_pass_without_a_comparison() {
+        let target = TargetConfig::Binaries(BinariesConfig::default());
+        let mut plan = Plan::draw(Config::default()).expect("a plan");
+        plan.config.target = target;
+        plan.config.workload.name = WorkloadName::Bank;
+        plan.config.workload.client = ClientName::Direct;
+        plan.config.workload.transactions.gc = true;
+        assert!(is_promised(&plan));
+        plan.execution.is_brief = true;
+        assert!(is_needed(&plan) && !is_promised(&plan));
     }
 }
