@@ -205,9 +205,7 @@ fn note_unread(result: &mut ReplicaComparison, store: u64, why_down: Option<Stri
     let agrees = result.differing_keys == 0 && result.not_compared.is_empty();
     let reason = match why_down {
         _ if agrees => {
-            "the workload's keys agree after its restart: a write, snapshot or move has \
-                        replaced the wrong data, or it lies elsewhere"
-                .to_owned()
+            "the replicas of the workload's keys agreed once it had restarted".to_owned()
         }
         Some(reason) if !result.not_compared.is_empty() => reason,
         _ => return,

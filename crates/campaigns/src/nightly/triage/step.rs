@@ -143,6 +143,7 @@ impl Step<'_> {
         let defects = build.cluster.defects_shown();
         self.result.build = TestedBuild::name(&builds, &defects);
         self.result.tested = TestedBuild::of(&builds, &defects);
+        self.result.replay_flags = build.named_words();
         let issue = bug.declared_as().or_else(|| bug.issue.clone());
         let role = Role::Triage { issue, key: Some(bug.key.as_str().into()) };
         let first = Record::new(self.result.label.clone(), ledger::Step::new(role, target));

@@ -123,8 +123,8 @@ fn cause(BugView { found, cause, diagnosis, .. }: &BugView) -> String {
     match cause {
         Some(Cause::Decided(mechanism)) => clauses.push(mechanism.to_string()),
         Some(Cause::Undecided(suspects)) if !suspects.is_empty() => {
-            let suspects: Vec<String> = suspects.iter().map(ToString::to_string).collect();
-            clauses.push(format!("the cause is undecided, but {}", listed(&suspects)));
+            clauses.push("the evidence does not decide the cause".into());
+            clauses.extend(suspects.iter().map(ToString::to_string));
         }
         _ => {}
     }
@@ -152,9 +152,10 @@ fn relatives(BugView { see_also, duplicates, .. }: &BugView) -> String {
             (false, _) => format!("It may be the same bug as {other}."),
         }
     };
-    let merged = duplicates
-        .iter()
-        .map(|(key, duplicate)| format!("It was also listed as {}.", named(&duplicate.title, key)));
+    let others: Vec<String> =
+        duplicates.iter().map(|(key, duplicate)| named(&duplicate.title, key)).collect();
+    let merged =
+        (!others.is_empty()).then(|| format!("It was also listed as {}.", listed(&others)));
     see_also.iter().map(related).chain(merged).collect::<Vec<_>>().join(" ")
 }
 
@@ -192,10 +193,15 @@ fn reproduction(card: &Card<'_>, summary: &Summary) -> Vec<String> {
 fn reproducer(bug: &BugView, report: &ReproducerReport) -> String {
     let runs = bug.rate.unwrap_or(report.runs);
     let all = counted(runs.decided(), "run");
-    sentences(&[
+    let mut clauses = vec![
         format!("the reproducer is a plan of this size: {}", report.plan),
         format!("it failed in {} of {all}, after about {:.0} s", runs.failed, report.seconds),
-    ])
+    ];
+    if !report.archive.is_empty() {
+        let file = Path::new(&report.archive).with_extension("md");
+        clauses.push(format!("its server settings and its steps are in {}", file.display()));
+    }
+    sentences(&clauses)
 }
 
 fn baseline(baseline: &OnBaseline) -> String {
@@ -362,7 +368,8 @@ mod tests {
         for part in [
             "# Server crash after a restart: `tikv a.rs: N is beyond N`\n",
             "\nIn a test by jepsen-tikv, store-5 crashed: `to_commit` 10 is beyond 9.\n",
-            "\nThe reproducer is a plan of this size: 1 fault. It failed in 3 of 3 runs, after about 20 s.\n",
+            "\nThe reproducer is a plan of this size: 1 fault. It failed in 3 of 3 runs, after about 20 s. ",
+            " Its server settings and its steps are in `failing/reproducer.a.md`.\n",
             "\nThis is a regression. The reproducer failed in 0 of 8 runs on the baseline.\n",
             "Its file is `failing/reproducer.a.zip`, among",
             "the logs of a failed run are in `failing/reproducer.a.zip`",
