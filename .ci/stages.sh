@@ -45,7 +45,7 @@ stage_format() { cargo fmt --all --check -- --color never; }
 stage_scripts() {
   from_apt shellcheck:shellcheck pyflakes3:pyflakes3 mypy:mypy
   shellcheck -ax .ci/run .ci/manual-workflow.sh .ci/engines/{run,server.sh} .github/keep-issues.sh tests/stand_ins/gh \
-    .cargo/runner bench/nights bench/ycsb packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh
+    .cargo/runner bench/{background-checks,nights,ycsb} packaging/*.{sh,sbatch} tests/drivers/*.sh tests/kubernetes/*.sh
   shellcheck -s dash crates/targets/src/remote/kubernetes/launcher/tester.sh crates/targets/src/remote/shell/scripts/pods.sh
 
   to_lint '*.py' | xargs pyflakes3
