@@ -11,7 +11,8 @@ const DIRECTORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/plans");
 const ELSEWHERE: [&str; 4] =
     ["feed-lock-panic", "flashback-stays-closed", "lease-after-vm-pause", "lease-drift"];
 /// One run misses these races too often for a test to expect them.
-const RARE: [&str; 5] = [
+const RARE: [&str; 6] = [
+    "checkpoint-after-pause",
     "gc-races-with-snapshot",
     "pd-health-panic",
     "pd-query-region-panic",
@@ -65,6 +66,7 @@ plans! {
     ingest_tears_batch
     key_ttl_panic
     leader_read_behind_follower
+    log_backup_reuses_checkpoint
     lookup_lock_panic
     memory_engine_blocks_restart
     memory_lock_after_gc

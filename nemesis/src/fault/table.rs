@@ -251,7 +251,7 @@ static TABLE: LazyLock<Vec<FaultSpec>> = LazyLock::new(|| {
         row("pause-log-backup", LogBackup(BackupFault::Pause), Cluster)
             .about("Pauses the task of a log backup, and resumes it."),
         row("restart-log-backup", LogBackup(BackupFault::Restart), Cluster)
-            .about("Stops the task of a log backup, and starts it again."),
+            .about("Stops the task of a log backup, and starts it anew from its first timestamp."),
     ]
 });
 

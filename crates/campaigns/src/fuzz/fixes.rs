@@ -84,13 +84,16 @@ fn plan(
             return if probe.lacks_delays { Err(NEEDS_FAILPOINTS.into()) } else { plan };
         }
     };
-    if plan.holds_requests() && !space.target.tikv_server().is_some_and(has_failpoints) {
+    if plan.needs_failpoints() && !space.target.tikv_server().is_some_and(has_failpoints) {
         return Err(NEEDS_FAILPOINTS.into());
     }
     let mut own = std::mem::replace(&mut plan.config.target, space.target.clone());
     // The plan's settings come first, so that the user's win.
     if let Some((all, own)) = plan.config.target.settings_mut().zip(own.settings_mut()) {
         all.splice(0..0, own.drain(..));
+    }
+    if let Some((all, own)) = plan.config.target.failpoints_mut().zip(own.failpoints_mut()) {
+        all.append(own);
     }
     if let Some(stress) = plan.config.target.stress_mut() {
         stress.groups = Some(Vec::new());
@@ -152,10 +155,14 @@ mod tests {
 
     #[test]
     fn a_plan_that_needs_failpoints_is_recognised() {
-        for (bug, expected) in [("feed-lock-panic", true), ("cached-weak-read", false)] {
+        for (bug, expected) in [
+            ("feed-lock-panic", true),
+            ("checkpoint-after-pause", true),
+            ("cached-weak-read", false),
+        ] {
             let Some(Reproducer::Plan(text)) = Reproducer::of(bug) else { panic!("{bug}") };
             assert_eq!(
-                Plan::parse(text.as_bytes()).expect(bug).holds_requests(),
+                Plan::parse(text.as_bytes()).expect(bug).needs_failpoints(),
                 expected,
                 "{bug}"
             );

@@ -207,7 +207,7 @@ fn ask(
 fn own_plan(bug: &str, found_by: &Plan, tikv: &Path, pd: &Path) -> Result<Plan, String> {
     let text = Reproducer::decisive_plan(bug).ok_or("no plan always shows it")?;
     let mut plan = Plan::parse(text.as_bytes())?;
-    if plan.holds_requests() && !has_failpoints(tikv) {
+    if plan.needs_failpoints() && !has_failpoints(tikv) {
         return Err("its plan needs a build with failpoints".into());
     }
     if let TargetConfig::Binaries(BinariesConfig { tikv_server, pd_server, .. }) =

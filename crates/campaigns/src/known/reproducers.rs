@@ -25,6 +25,7 @@ const PLANS: &[(&str, &str)] = plans![
     "api-switch-skips-keys",
     "cached-weak-read",
     "checkpoint-after-failed-upload",
+    "checkpoint-after-pause",
     "client-go-commit-abort",
     "client-go-one-pc-timestamp",
     "client-go-pipelined-commit",
@@ -52,6 +53,7 @@ const PLANS: &[(&str, &str)] = plans![
     "key-ttl-panic",
     "leader-read-behind-follower",
     "lease-after-vm-pause",
+    "log-backup-reuses-checkpoint",
     "lookup-lock-panic",
     "memory-engine-blocks-restart",
     "memory-lock-after-gc",
@@ -118,6 +120,7 @@ const PLANS: &[(&str, &str)] = plans![
 /// shows only one of its forms.
 const CAN_ESCAPE: &[&str] = &[
     "checkpoint-after-failed-upload",
+    "checkpoint-after-pause",
     "flashback-stays-closed",
     "gc-races-with-snapshot",
     "ingest-tears-batch",

@@ -9,6 +9,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct LogFlush {
+    /// True if a task has started since the previous record. It has to back up the commits of any
+    /// earlier task too, and only later uploads count for it.
+    pub new_task: bool,
+    /// A timestamp from just before the task was last started or resumed.
+    pub resumed_ts: u64,
     /// True if the storage failed or hung at some time since the previous record.
     pub after_outage: bool,
     /// The keys that pipelined transactions locked before the flush, each with its start timestamp.

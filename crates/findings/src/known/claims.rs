@@ -141,6 +141,8 @@ const CLAIMS: [(&str, First, Class); super::REGISTRY.len()] = [
     ("client-go-one-pc-timestamp", Search, Defaults),
     ("tikv-client-one-pc-timestamp", Reading, Defaults),
     ("checkpoint-after-failed-upload", Upstream, Defaults),
+    ("checkpoint-after-pause", Reading, Special),
+    ("log-backup-reuses-checkpoint", Reading, Defaults),
     ("gc-races-with-snapshot", Upstream, Defaults),
     ("lease-after-vm-pause", Upstream, Defaults),
     ("waiter-on-free-key", Upstream, Defaults),

@@ -1210,6 +1210,35 @@ pub static REGISTRY: &[KnownBug<'static>] = &[
         ..BLANK
     },
     KnownBug {
+        name: "checkpoint-after-pause",
+        meaning: "After a pause, a log backup's checkpoint passes commits that it has yet to scan",
+        cause: "A pause discards a store's files, but not the timestamps that were resolved for them",
+        severity: WrongData,
+        affected: Affected {
+            also_since: &["7.0.0"],
+            fixed: &["8.5.9"],
+            master: Some(merged("https://github.com/tikv/tikv/pull/20522", "2026-12-24")),
+            ..tikv_from("6.5.4")
+        },
+        workaround: Some("After resuming a task, take a full backup"),
+        needs: &[Traced("a resumed log backup, and a slow initial scan")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
+        name: "log-backup-reuses-checkpoint",
+        meaning: "A log backup with the name of a stopped one skips the commits that the old one \
+                  had passed",
+        cause: "A store caches a task's checkpoint by its name, and never removes or lowers it",
+        severity: WrongData,
+        affected: tikv_from("6.5.1"),
+        upstream: Some("https://github.com/pingcap/tidb/issues/40403"),
+        workaround: Some("Give each task a new name"),
+        needs: &[Traced("a new log backup that starts below the checkpoint of a stopped one")],
+        matcher: TRACED,
+        ..BLANK
+    },
+    KnownBug {
         name: "gc-races-with-snapshot",
         meaning: "A deleted key can return on a replica that receives a snapshot during GC",
         cause: "GC decides to remove a delete that hides nothing, and writes that after a snapshot \

@@ -55,9 +55,10 @@ impl Plan {
         !listed(self).is_empty()
     }
 
-    /// Returns true if one of its episodes holds a request at a failpoint.
-    pub fn holds_requests(&self) -> bool {
-        listed(self).iter().any(Episode::holds_requests)
+    /// Returns true if it sets a failpoint, or one of its episodes holds a request at one.
+    pub fn needs_failpoints(&self) -> bool {
+        !self.config.target.failpoints().is_empty()
+            || listed(self).iter().any(Episode::holds_requests)
     }
 
     /// Makes it run each of its interleavings this many times.

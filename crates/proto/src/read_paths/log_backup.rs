@@ -49,20 +49,15 @@ impl LogBackup {
         Self { name: format!("jepsen_{start_ts}"), destination, directory, start_ts }
     }
 
-    /// Registers it. If it has run before, `checkpoint` is the last one that was published.
-    pub fn start(
-        &self,
-        servers: &mut dyn Servers,
-        tables: &[Table],
-        checkpoint: u64,
-    ) -> Result<(), Error> {
-        let mut entries = self.entries(tables, self.start_ts.max(checkpoint)).into_iter();
+    /// Registers it. If it has run before, the stores have to log all its commits again.
+    pub fn start(&self, servers: &mut dyn Servers, tables: &[Table]) -> Result<(), Error> {
+        let mut entries = self.entries(tables).into_iter();
         entries.try_for_each(|(key, value)| change_metadata(servers, "Put", key, value))
     }
 
     /// Removes it. Its files stay.
     pub fn stop(&self, servers: &mut dyn Servers, tables: &[Table]) -> Result<(), Error> {
-        let keys = self.entries(tables, 0).into_iter().rev().map(|(key, _)| key);
+        let keys = self.entries(tables).into_iter().rev().map(|(key, _)| key);
         let mut keys = keys.chain([self.key("pause"), self.checkpoint_key()]);
         keys.try_for_each(|key| change_metadata(servers, "Delete", key, Vec::new()))
     }
@@ -87,10 +82,10 @@ impl LogBackup {
     }
 
     /// The task's entries in PD. The stores react to the last one.
-    fn entries(&self, tables: &[Table], start_ts: u64) -> Vec<(Vec<u8>, Vec<u8>)> {
+    fn entries(&self, tables: &[Table]) -> Vec<(Vec<u8>, Vec<u8>)> {
         let task = LogTask {
             storage: Some(storage(self.destination.clone())),
-            start_ts,
+            start_ts: self.start_ts,
             end_ts: END_TS,
             name: self.name.clone(),
             compression: ZSTD,

@@ -54,6 +54,11 @@ impl LoggedCommits {
         Some(())
     }
 
+    /// Lets the commits that it has returned count as new when it reads them again.
+    pub fn forget(&mut self) {
+        self.seen.clear();
+    }
+
     /// Returns the key and timestamp of each commit that has become restorable since the last call.
     pub fn take_new(&mut self) -> Vec<(Vec<u8>, u64)> {
         let has_value = |((key, _), start_ts): &mut (Version, u64)| {

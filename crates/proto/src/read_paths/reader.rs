@@ -120,7 +120,7 @@ impl Reader {
             let directory = servers.new_directory()?;
             LogBackup::new(directory.clone(), directory, self.created_ts)
         };
-        self.log.insert(log).start(servers, &self.tables, 0)?;
+        self.log.insert(log).start(servers, &self.tables)?;
         self.is_logging = true;
         Ok(())
     }

@@ -56,7 +56,7 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("batched-reads", "Point reads that TiKV merges into batches"),
     ("read-paths-leaders", "Read paths with leader transfers"),
     ("read-paths-faults", "Read paths under load and faults"),
-    ("log-backup", "[Checkpoints](read-paths.md#log-backup) after failed uploads and pauses"),
+    ("log-backup", "[Checkpoints](read-paths.md#log-backup) after failed uploads, pauses and restarts"),
     ("hung-backup", "Checkpoints after uploads that hang"),
     ("deleted-keys", "Deleted keys on every replica, under slow GC and snapshots"),
     ("pd-restarts", "Requests to a member of PD that is starting"),

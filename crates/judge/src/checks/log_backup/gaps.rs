@@ -25,8 +25,12 @@ pub(crate) struct Reported {
     pub checkpoint: Checkpoint,
     /// When it was recorded. The storage was read between the report and this time.
     pub at_ns: u64,
+    /// The number of its task.
+    task: usize,
     /// True if its store may have repeated an upload that had failed.
     pub follows_outage: bool,
+    /// True if it was resolved before the task was last started or resumed.
+    pub precedes_resumption: bool,
     /// The keys of its region that pipelined transactions still locked, with their start timestamps.
     pub flushed_locks: Vec<(Key, u64)>,
 }
@@ -36,6 +40,8 @@ pub(crate) struct Reported {
 pub(crate) struct Gap {
     pub commit: Commit,
     pub passed_by: Reported,
+    /// True if an earlier task had got as far as this commit.
+    pub was_reached_before: bool,
 }
 
 /// The commits, checkpoints and uploads of a history.
@@ -49,8 +55,14 @@ pub(crate) struct Gaps {
     invoked_after: BTreeMap<Process, usize>,
     /// The commits of each key that no checkpoint has passed yet.
     ahead: BTreeMap<Key, Vec<Commit>>,
-    /// When each commit was first found in the storage.
-    stored_ns: BTreeMap<(Key, u64), u64>,
+    /// The other commits, which a new task has to back up again.
+    behind: Vec<Commit>,
+    /// The highest timestamp of any checkpoint or stored commit.
+    reached_ts: u64,
+    /// That timestamp when each task started.
+    reached_before_task: Vec<u64>,
+    /// When each commit was first found among the uploads of a task, by the task's number.
+    stored_ns: BTreeMap<(usize, Key, u64), u64>,
     /// When each store's uploads were found.
     uploads_ns: BTreeMap<u64, Vec<u64>>,
     /// The stores that have uploaded since the last outage of the storage; `None` before the first.
@@ -58,9 +70,15 @@ pub(crate) struct Gaps {
 }
 
 impl Gaps {
-    /// Returns when the storage got a commit.
-    pub fn stored_ns(&self, commit: &Commit) -> Option<u64> {
-        self.stored_ns.get(&(commit.key.clone(), commit.ts)).copied()
+    /// Returns when the task of a checkpoint stored a commit.
+    pub fn stored_ns(&self, commit: &Commit, reported: &Reported) -> Option<u64> {
+        self.stored_ns.get(&(reported.task, commit.key.clone(), commit.ts)).copied()
+    }
+
+    /// Returns true if no task at all had stored the commit of a gap. A restore reads the files of all.
+    pub fn is_in_no_file(&self, Gap { commit, passed_by, .. }: &Gap) -> bool {
+        let stored_ns = |task| self.stored_ns.get(&(task, commit.key.clone(), commit.ts));
+        (0..=passed_by.task).filter_map(stored_ns).all(|ns| *ns > passed_by.at_ns)
     }
 
     /// Returns when the store of a checkpoint next uploaded.
@@ -70,9 +88,22 @@ impl Gaps {
     }
 
     fn flushed(&mut self, flush: LogFlush, at_ns: u64) {
-        let LogFlush { after_outage, flushed_locks, checkpoints, uploaders, commits } = flush;
+        let LogFlush {
+            new_task,
+            resumed_ts,
+            after_outage,
+            flushed_locks,
+            checkpoints,
+            uploaders,
+            commits,
+        } = flush;
+        if new_task || self.reached_before_task.is_empty() {
+            self.begin_task();
+        }
+        let task = self.reached_before_task.len() - 1;
         for (key, ts) in commits {
-            self.stored_ns.entry((key.0, ts)).or_insert(at_ns);
+            self.stored_ns.entry((task, key.0, ts)).or_insert(at_ns);
+            self.reached_ts = self.reached_ts.max(ts);
         }
         if after_outage {
             self.recovered = Some(BTreeSet::new());
@@ -82,9 +113,11 @@ impl Gaps {
             self.pass(Reported {
                 follows_outage: (self.recovered.as_ref())
                     .is_some_and(|stores| !stores.contains(&checkpoint.store)),
+                precedes_resumption: checkpoint.ts < resumed_ts,
                 flushed_locks: locks.map(|(key, start_ts)| (key.0.clone(), *start_ts)).collect(),
                 checkpoint,
                 at_ns,
+                task,
             });
         }
         for store in uploaders {
@@ -96,8 +129,16 @@ impl Gaps {
         }
     }
 
+    fn begin_task(&mut self) {
+        self.reached_before_task.push(self.reached_ts);
+        for commit in self.behind.drain(..) {
+            self.ahead.entry(commit.key.clone()).or_default().push(commit);
+        }
+    }
+
     fn pass(&mut self, reported: Reported) {
         let Checkpoint { start, end, ts, .. } = &reported.checkpoint;
+        self.reached_ts = self.reached_ts.max(*ts);
         let keys = self.ahead.range_mut(start.0.clone()..).take_while(|(key, _)| **key < end.0);
         let passed: Vec<Commit> =
             keys.flat_map(|(_, commits)| commits.extract_if(.., |it| it.ts < *ts)).collect();
@@ -126,9 +167,14 @@ impl Gaps {
     fn look_up(&mut self, commit: Commit, checkpoint: usize) {
         self.passed += 1;
         let reported = &self.checkpoints[checkpoint];
-        if self.stored_ns(&commit).is_none_or(|ns| ns > reported.at_ns) {
-            self.all.push(Gap { commit, passed_by: reported.clone() });
+        if self.stored_ns(&commit, reported).is_none_or(|ns| ns > reported.at_ns) {
+            self.all.push(Gap {
+                commit: commit.clone(),
+                passed_by: reported.clone(),
+                was_reached_before: commit.ts <= self.reached_before_task[reported.task],
+            });
         }
+        self.behind.push(commit);
     }
 }
 

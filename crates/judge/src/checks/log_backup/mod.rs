@@ -29,6 +29,8 @@ use text::words::{counted, seconds};
 const NAME: &str = LogFlush::NAME;
 pub(crate) const FAILED_UPLOAD: &str = "checkpoint-after-failed-upload";
 pub(crate) const EARLY_CHECKPOINT: &str = "early-log-checkpoint";
+pub(crate) const AFTER_PAUSE: &str = "checkpoint-after-pause";
+const REUSED_NAME: &str = "log-backup-reuses-checkpoint";
 const EVIDENCE_MAX: usize = 5;
 const NS_PER_MS: u64 = 1_000_000;
 
@@ -47,32 +49,39 @@ impl LogBackupCheck {
 
     /// Returns the known bug whose mechanism left a gap.
     fn cause(&self, gap: &Gap, facts: &Facts<'_>) -> Option<&'static str> {
-        let Gap { commit, passed_by } = gap;
+        let Gap { commit, passed_by, was_reached_before } = gap;
+        if *was_reached_before {
+            return Some(REUSED_NAME);
+        }
         let is_own =
             |(key, start_ts): &(_, _)| *key == commit.key && Some(*start_ts) == commit.start_ts;
         if passed_by.flushed_locks.iter().any(is_own) {
             return Some(EARLY_CHECKPOINT);
         }
-        (passed_by.follows_outage && self.stayed_on_its_store(gap, facts)).then_some(FAILED_UPLOAD)
+        if passed_by.follows_outage && self.stayed_on_its_store(gap, facts) {
+            return Some(FAILED_UPLOAD);
+        }
+        passed_by.precedes_resumption.then_some(AFTER_PAUSE)
     }
 
     /// A repeated upload has only the files of the one that failed. The later commits go with the
     /// store's next upload, unless its process or its task ends before that.
-    fn stayed_on_its_store(&self, Gap { commit, passed_by }: &Gap, facts: &Facts<'_>) -> bool {
+    fn stayed_on_its_store(&self, Gap { commit, passed_by, .. }: &Gap, facts: &Facts<'_>) -> bool {
         let Some(next_ns) = self.gaps.next_upload_ns(passed_by) else { return true };
         let faults = facts.nemesis.faults.iter().map(|it| &it.seen);
         let mut meanwhile =
             faults.filter(|it| it.begin_ns <= next_ns && passed_by.at_ns <= it.end_ns);
         let has_exited =
             facts.cluster.exits.iter().any(|it| it.store == Some(passed_by.checkpoint.store));
-        self.gaps.stored_ns(commit).is_some_and(|ns| ns <= next_ns)
+        self.gaps.stored_ns(commit, passed_by).is_some_and(|ns| ns <= next_ns)
             || meanwhile.any(|it| it.requested().is_none_or(|fault| may_discard_files(&fault)))
             || has_exited
     }
 
     fn finding(&self, cause: Option<&str>, gaps: &[&Gap]) -> Finding {
-        let Gap { commit, passed_by } = gaps[0];
-        let never = gaps.iter().filter(|it| self.gaps.stored_ns(&it.commit).is_none()).count();
+        let Gap { commit, passed_by, .. } = gaps[0];
+        let is_lost = |gap: &&&Gap| self.gaps.stored_ns(&gap.commit, &gap.passed_by).is_none();
+        let never = gaps.iter().filter(is_lost).count();
         let sentence = format!(
             "store-{} reported a checkpoint above a commit of {} that the storage lacked; of {}, {}",
             passed_by.checkpoint.store,
@@ -87,17 +96,23 @@ impl LogBackupCheck {
         Finding { cause: cause.map(str::to_owned), ..finding }
     }
 
-    fn described(&self, Gap { commit, passed_by }: &Gap) -> String {
+    fn described(&self, Gap { commit, passed_by, was_reached_before }: &Gap) -> String {
         let checkpoint = &passed_by.checkpoint;
         let time = |ns: u64| seconds(ns / NS_PER_MS);
-        let arrival = self.gaps.stored_ns(commit).map(|ns| format!("arrived at {}", time(ns)));
+        let stored_ns = self.gaps.stored_ns(commit, passed_by);
+        let arrival = stored_ns.map(|ns| format!("arrived at {}", time(ns)));
+        let circumstance = match () {
+            () if *was_reached_before => ", after a restart of the task",
+            () if passed_by.follows_outage => ", after an outage of the storage",
+            () if passed_by.precedes_resumption => ", from before a pause of the task",
+            () => "",
+        };
         format!(
-            "at {}, store-{} reported {} for region {}{}; the commit of {} at {} {}",
+            "at {}, store-{} reported {} for region {}{circumstance}; the commit of {} at {} {}",
             time(passed_by.at_ns),
             checkpoint.store,
             checkpoint.ts,
             checkpoint.region,
-            if passed_by.follows_outage { ", after an outage of the storage" } else { "" },
             Text(commit.key.clone()),
             commit.ts,
             arrival.as_deref().unwrap_or("never arrived"),

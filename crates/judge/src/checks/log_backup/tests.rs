@@ -1,6 +1,6 @@
 //! Checkpoints above a commit: with it in the storage, without it, and with the signs of known bugs.
 
-use super::{EARLY_CHECKPOINT, FAILED_UPLOAD, NAME};
+use super::{AFTER_PAUSE, EARLY_CHECKPOINT, FAILED_UPLOAD, NAME, REUSED_NAME};
 use crate::{
     RunVerdict::{Unknown, Valid},
     checks::tests::samples::{Run, Sample, nemesis, pair, pause, traffic},
@@ -64,6 +64,35 @@ pub(crate) fn sample() -> Sample {
 /// The upload of `a` fails. Its repetition gets a checkpoint above the later commit of `b`.
 pub(crate) fn failed_upload() -> Run {
     run(&[&write(2, "a", 10), &outage(3), &write(4, "b", 20), &flush(5, 30, &[("a", 10)])])
+}
+
+/// A task backs up `a` and stops. After a commit of `b`, the next one uploads these.
+fn restarted(uploads: &[(&str, u64)]) -> Run {
+    let of_new_task = with(flush(5, 30, uploads), "new-task", true.into());
+    run(&[&write(2, "a", 10), &flush(3, 11, &[("a", 10)]), &write(4, "b", 20), &of_new_task])
+}
+
+/// A new task skips what the one before it had backed up.
+pub(crate) fn reused_name() -> Run {
+    restarted(&[("b", 20)])
+}
+
+/// The task resumes at timestamp 20 without the commit of `a`, and gets this checkpoint.
+pub(crate) fn resumed(checkpoint: u64) -> Run {
+    run(&[&write(2, "a", 10), &with(flush(5, checkpoint, &[]), "resumed-ts", 20.into())])
+}
+
+#[test]
+fn a_pause_explains_only_a_checkpoint_from_before_the_task_resumed() {
+    assert_eq!(causes(&resumed(15)), [Some(AFTER_PAUSE.to_owned())]);
+    assert_eq!(causes(&resumed(25)), [None]);
+}
+
+#[test]
+fn a_new_task_must_back_up_everything_and_only_skipping_the_old_commits_is_known() {
+    assert_eq!(restarted(&[("a", 10), ("b", 20)]).assess().result(), Valid);
+    assert_eq!(causes(&reused_name()), [Some(REUSED_NAME.to_owned())]);
+    assert_eq!(causes(&restarted(&[("a", 10)])), [None]);
 }
 
 #[test]

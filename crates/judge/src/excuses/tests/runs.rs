@@ -132,6 +132,8 @@ fn of_bug(bug: &KnownBug<'static>) -> Option<Excused> {
         }
         "busy-store-after-merge" => crate::excuses::known::busy_store::tests::busy(6, "peer 9"),
         "checkpoint-after-failed-upload" => crate::checks::log_backup::tests::failed_upload(),
+        "checkpoint-after-pause" => crate::checks::log_backup::tests::resumed(15),
+        "log-backup-reuses-checkpoint" => crate::checks::log_backup::tests::reused_name(),
         "gc-races-with-snapshot" => crate::checks::deleted_keys::tests::gc_race(),
         "feed-stale-old-value" => feed_tests::stale_old_value(),
         "data-key-race" => known_snapshots::tests::key_race(),

@@ -6,13 +6,17 @@
 //!   the row.
 //! - `checkpoint-after-failed-upload`: the copy lacks commits that were not in the storage when a
 //!   checkpoint passed them, after an outage of that storage.
+//! - `checkpoint-after-pause`: the same, with a checkpoint from before the task was resumed.
 //!
-//! The reader records the first two signs, and the log backup's owner the third. A bug is the cause only if the history is valid without the rows
-//! that it explains.
+//! The reader records the first two signs, and the log backup's owner the others. A bug is the cause
+//! only if the history is valid without the rows that it explains.
 
 use super::gets::{self, Version, calls, missed, versions};
 use crate::{
-    checks::log_backup::{EARLY_CHECKPOINT, FAILED_UPLOAD, gaps::Gaps},
+    checks::log_backup::{
+        AFTER_PAUSE, EARLY_CHECKPOINT, FAILED_UPLOAD,
+        gaps::{Gaps, Reported},
+    },
     measurements::transactions::PromiseFinder,
     reading::EventReader,
 };
@@ -34,26 +38,52 @@ pub(crate) struct Explained {
     pub rest: Validity,
 }
 
-/// What the outages of a log backup's storage can have kept from a restore.
+/// A bug that makes a log backup report some checkpoints too early.
+struct EarlyCheckpoints {
+    bug: &'static str,
+    /// What keeps commits from the storage.
+    obstacle: &'static str,
+    may_affect: fn(&Reported) -> bool,
+}
+
+const EARLY: [EarlyCheckpoints; 2] = [
+    EarlyCheckpoints {
+        bug: FAILED_UPLOAD,
+        obstacle: "a failed upload",
+        may_affect: |reported| reported.follows_outage,
+    },
+    EarlyCheckpoints {
+        bug: AFTER_PAUSE,
+        obstacle: "a pause of the task",
+        may_affect: |reported| reported.precedes_resumption,
+    },
+];
+
+/// What such a bug can have kept from a restore.
 struct Delayed<'a> {
+    by: EarlyCheckpoints,
     gaps: &'a Gaps,
-    /// The key and timestamp of each commit that the storage lacked after one.
+    /// The key and timestamp of each commit that the storage lacked at one of its checkpoints.
     commits: BTreeSet<(&'a Key, u64)>,
 }
 
 impl<'a> Delayed<'a> {
-    fn of(gaps: &'a Gaps) -> Self {
-        let delayed = gaps.all.iter().filter(|gap| gap.passed_by.follows_outage);
-        Self { gaps, commits: delayed.map(|gap| (&gap.commit.key, gap.commit.ts)).collect() }
+    fn of(by: EarlyCheckpoints, gaps: &'a Gaps) -> Self {
+        let delayed = gaps
+            .all
+            .iter()
+            .filter(|gap| (by.may_affect)(&gap.passed_by) && gaps.is_in_no_file(gap));
+        let commits = delayed.map(|gap| (&gap.commit.key, gap.commit.ts)).collect();
+        Self { by, gaps, commits }
     }
 
-    /// Nothing looks for a write of unknown outcome in the storage, so any later outage will do.
+    /// Nothing looks for a write of unknown outcome in the storage, so any later such checkpoint will do.
     fn includes(&self, key: &Key, version: &Version<'_>) -> bool {
         if let Some(commit_ts) = version.committed.and_then(|it| it.commit_ts) {
             return self.commits.contains(&(key, commit_ts));
         }
         let later = self.gaps.checkpoints.iter().filter(|it| it.at_ns >= version.invoked_ns);
-        later.filter(|it| it.follows_outage).any(|it| it.checkpoint.covers(key))
+        later.filter(|it| (self.by.may_affect)(it)).any(|it| it.checkpoint.covers(key))
     }
 
     /// Returns true if a restore to `ts` can have returned this value for lack of such commits.
@@ -79,7 +109,7 @@ fn explain(
     key: &Key,
     value: Option<&Value>,
     versions: &[Version<'_>],
-    delayed: &Delayed<'_>,
+    delayed: &[Delayed<'_>],
 ) -> Option<(&'static str, String)> {
     let of_key = |signs: &[(Text, u64)]| {
         signs.iter().find(|(signed, _)| signed.0 == *key).map(|(_, ts)| *ts)
@@ -98,9 +128,12 @@ fn explain(
     {
         return Some((GC_FENCE, sentence(format!("with a GC fence at its next version, {fence}"))));
     }
-    if restore.is_from_log && delayed.explains(key, restore.ts, value, versions) {
-        let sign = "without a commit that a failed upload had kept from the storage";
-        return Some((FAILED_UPLOAD, sentence(sign.into())));
+    if restore.is_from_log
+        && let Some(Delayed { by, .. }) =
+            delayed.iter().find(|it| it.explains(key, restore.ts, value, versions))
+    {
+        let sign = format!("without a commit that {} had kept from the storage", by.obstacle);
+        return Some((by.bug, sentence(sign)));
     }
     let start_ts = of_key(&restore.flushed_locks).filter(|start_ts| *start_ts < restore.ts)?;
     let is_of_lock = match missed(versions, restore.ts, value)? {
@@ -130,7 +163,7 @@ pub(crate) fn check_rest(
         restores.map(|restore| ((Process::Client(restore.client), restore.ts), restore)).collect();
     let mut gaps = Gaps::default();
     events.iter().try_for_each(|event| gaps.observe(event.borrowed(), &[])).ok()?;
-    let delayed = Delayed::of(&gaps);
+    let delayed = EARLY.map(|bug| Delayed::of(bug, &gaps));
     let calls = calls(&events);
     let versions = versions(&calls);
     let mut rows = Vec::new();

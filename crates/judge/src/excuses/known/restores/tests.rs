@@ -99,27 +99,30 @@ fn a_flushed_lock_explains_only_the_lack_of_its_own_write() {
 }
 
 #[test]
-fn a_failed_upload_explains_only_a_restore_from_the_log_that_lacks_its_gap() {
+fn a_failed_upload_or_a_pause_explains_only_a_restore_from_the_log_that_lacks_its_gap() {
     let at = |ns: u64, mut events: Vec<Value>| {
         for event in &mut events {
             event["time"] = ns.into();
         }
         events
     };
-    let run = |value, is_from_log: bool, after_outage: bool| {
+    let run = |value, is_from_log: bool, after_outage: bool, resumed_ts: u64| {
         let checkpoint = json!({ "store": 1, "region": 2, "start": "a", "end": "z", "ts": 26 });
         let flush = json!({
-            "after-outage": after_outage, "checkpoints": [checkpoint], "commits": [["r", 6], ["r", 11]]
+            "after-outage": after_outage, "resumed-ts": resumed_ts,
+            "checkpoints": [checkpoint], "commits": [["r", 6], ["r", 11]]
         });
         let mut restore = sign(CLIENT, 25, &json!([]), &json!([]));
         restore[1]["value"]["is-from-log"] = is_from_log.into();
         restored(Some(value)).with(&at(54, nemesis(0, "log-backup", flush))).with(&restore)
     };
-    assert_eq!(excuse(&run("1", true, true)).as_deref(), Some("checkpoint-after-failed-upload"));
+    let failed_upload = excuse(&run("1", true, true, 0));
+    assert_eq!(failed_upload.as_deref(), Some("checkpoint-after-failed-upload"));
+    assert_eq!(excuse(&run("1", true, false, 27)).as_deref(), Some("checkpoint-after-pause"));
     for (case, run) in [
-        ("a stored commit is missing too", run("0", true, true)),
-        ("a full backup", run("1", false, true)),
-        ("no outage", run("1", true, false)),
+        ("a stored commit is missing too", run("0", true, true, 27)),
+        ("a full backup", run("1", false, true, 27)),
+        ("no outage, and an earlier pause", run("1", true, false, 25)),
     ] {
         assert_eq!(excuse(&run), None, "{case}");
     }

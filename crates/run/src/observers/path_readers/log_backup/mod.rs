@@ -4,6 +4,7 @@
 mod faults;
 mod owner;
 mod storage;
+mod task;
 
 pub(super) use owner::Progress;
 

@@ -6,6 +6,7 @@
 use super::{
     faults::Faults,
     storage::{Added, Uploads},
+    task::{Change, Task},
 };
 use crate::{observers::path_readers::servers::Cluster, recording::Recording};
 use evidence::records::log_backup::{Checkpoint, LogFlush};
@@ -33,14 +34,6 @@ pub(in crate::observers::path_readers) struct Progress {
     pub error: Option<String>,
 }
 
-/// The state of the task's entries in PD.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Task {
-    Stopped,
-    Paused,
-    Running,
-}
-
 pub(super) struct Owner {
     cluster: Cluster,
     recording: Arc<Recording>,
@@ -51,6 +44,9 @@ pub(super) struct Owner {
     uploads: Uploads,
     pub progress: watch::Sender<Progress>,
     task: Task,
+    /// True if the task has started since the last record.
+    is_task_new: bool,
+    resumed_ts: u64,
     /// The last checkpoint of each region.
     reported: BTreeMap<u64, u64>,
 }
@@ -74,6 +70,8 @@ impl Owner {
             faults,
             progress: watch::Sender::default(),
             task: Task::Stopped,
+            is_task_new: false,
+            resumed_ts: 0,
             reported: BTreeMap::new(),
         }
     }
@@ -100,19 +98,22 @@ impl Owner {
             () if self.faults.has(BackupFault::Pause) => Task::Paused,
             () => Task::Running,
         };
-        if self.task == Task::Stopped && wanted != Task::Stopped {
-            let checkpoint = self.progress.borrow().checkpoint;
-            self.log.start(&mut self.cluster, tables, checkpoint)?;
-            self.task = Task::Running;
-        }
-        if self.task != wanted {
-            // If this fails, it may still have been applied. Resuming can always be repeated.
-            self.task = if wanted == Task::Stopped { Task::Stopped } else { Task::Paused };
-            match wanted {
-                Task::Stopped => self.log.stop(&mut self.cluster, tables)?,
-                _ => self.log.set_paused(&mut self.cluster, wanted == Task::Paused)?,
+        while let Some(change) = self.task.change_towards(wanted) {
+            if matches!(change, Change::Start | Change::Resume) {
+                self.resumed_ts = self.cluster.timestamp()?;
             }
-            self.task = wanted;
+            let changed = match change {
+                Change::Start => {
+                    self.is_task_new = true;
+                    self.uploads.forget_commits();
+                    self.log.start(&mut self.cluster, tables)
+                }
+                Change::Stop => self.log.stop(&mut self.cluster, tables),
+                Change::Pause => self.log.set_paused(&mut self.cluster, true),
+                Change::Resume => self.log.set_paused(&mut self.cluster, false),
+            };
+            self.task = change.result(changed.is_ok());
+            changed?;
         }
         Ok(())
     }
@@ -130,6 +131,8 @@ impl Owner {
         let Added { uploaders, commits } = self.uploads.take_new().map_err(Error::unavailable)?;
         let after_outage = self.faults.take_outage();
         self.recording.note(&LogFlush {
+            new_task: std::mem::take(&mut self.is_task_new),
+            resumed_ts: self.resumed_ts,
             after_outage,
             flushed_locks: flushed_locks.clone(),
             checkpoints: results.iter().flatten().map(recorded).collect(),

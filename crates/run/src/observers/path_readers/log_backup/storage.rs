@@ -33,6 +33,11 @@ impl Uploads {
         Self { directory: directory.into(), read, uploaders, commits }
     }
 
+    /// Lets every commit count as new when a store uploads it again.
+    pub fn forget_commits(&mut self) {
+        self.commits.forget();
+    }
+
     /// Returns what was added since the last success.
     pub fn take_new(&mut self) -> io::Result<Added> {
         let entries = match fs::read_dir(self.directory.join(METADATA)) {
