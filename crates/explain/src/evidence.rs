@@ -189,7 +189,7 @@ fn doubt(example: &Sighting<'_>) -> Option<String> {
             moment(write.end_ns)
         ));
     }
-    read.inferred.then(|| "the client recorded no store; --client direct would confirm it".into())
+    read.inferred.then(|| "the client did not record which store responded".into())
 }
 
 impl Comparison<'_> {

@@ -145,7 +145,12 @@ fn matrix_lines() -> Vec<String> {
         let cells = columns.iter().map(|(target, user)| rights(kind, target, *user).to_owned());
         row(std::iter::once(format!("`{}`", kind.name)).chain(cells).collect())
     };
-    [head, line].into_iter().chain(FaultSpec::searchable().map(of)).collect()
+    // Where the remaining faults work depends on what the survey of a running cluster finds.
+    let is_listed = |kind: &&FaultSpec| {
+        kind.fault.requires(Capability::Binaries)
+            || FaultSpec::searchable().any(|searched| searched.name == kind.name)
+    };
+    [head, line].into_iter().chain(FaultSpec::all().iter().filter(is_listed).map(of)).collect()
 }
 
 /// The page `docs/fault-reference.md`.

@@ -16,12 +16,13 @@ pub(crate) fn rows(judged: &Verdict) -> Vec<EndingRow> {
     known_names(&judged.findings).into_iter().flat_map(of).collect()
 }
 
-/// Returns the meaning of a registered bug, its workaround and its upstream report.
+/// Returns the meaning of a registered bug, its versions, its workaround and its upstream report.
 pub(crate) fn advice(name: &str) -> Vec<EndingRow> {
     let Some(bug) = known::named(name) else { return Vec::new() };
     let workaround = format!("Workaround: {}", bug.workaround.unwrap_or("none is known"));
     let upstream = bug.upstream.map(|address| format!("Upstream: {address}"));
-    let texts = [bug.meaning.to_owned(), workaround].into_iter().chain(upstream);
+    let affected = format!("Affects: {}", bug.affected);
+    let texts = [bug.meaning.to_owned(), affected, workaround].into_iter().chain(upstream);
     texts.map(|text| EndingRow::prose("", text)).collect()
 }
 

@@ -191,7 +191,7 @@ fn sentence(invoked: &FaultEvent, seen: &FaultEvent, affected: &str) -> Option<S
             seen.get(field::TOUCHED).unwrap_or_else(|| "the operation had no effect".to_owned())
         }
         FaultStep::StartBackupFault => backup_fault(fault?.action)?.to_owned(),
-        FaultStep::StopBackupFault => ended("the log backup can continue", seen),
+        FaultStep::StopBackupFault => ended("ended the fault of the log backup", seen),
         FaultStep::StartAbandoning => "clients stop between the phases of a commit".to_owned(),
         FaultStep::StopAbandoning => ended("clients finish their commits again", seen),
         FaultStep::StopMemoryPressure => ended("removed the memory limit", seen),

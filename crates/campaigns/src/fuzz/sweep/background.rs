@@ -3,11 +3,11 @@
 //! No request waits for GC, a log backup or a change feed, so a fault of a whole store hardly changes
 //! the order between their steps and the store's others.
 
-use nemesis::{BackupFault, Fault, FaultSpec, Pool, Scheduled, Verb, Who};
+use nemesis::{BackupFault, Family, Fault, FaultSpec, Pool, Scheduled, Verb, Who};
 use plan::{Plan, workload::read_paths::ReadPath};
 use rand::{RngExt, SeedableRng, seq::IndexedRandom};
 use rand_chacha::ChaCha8Rng;
-use std::ops::RangeInclusive;
+use std::{collections::BTreeSet, ops::RangeInclusive};
 
 /// Before each fault that overlaps no other, the nemesis waits for this much undisturbed service.
 pub(super) const CALM_MS: u64 = 600;
@@ -44,14 +44,20 @@ fn faults(plan: &Plan) -> Vec<Fault> {
     stalls.chain(of_log).collect()
 }
 
-/// Adds one such fault to each group of overlapping faults that leaves room for it.
+/// Adds one such fault to each group of overlapping faults that leaves room for it. The first
+/// fault of each kind of a log backup stays alone, because a stall can keep it from taking effect.
 pub(super) fn disturb(plan: &mut Plan) {
     let kinds = faults(plan);
     let mut random = ChaCha8Rng::seed_from_u64(plan.config.seed);
     random.set_stream(4);
-    let groups = plan.faults.iter().filter(|it| !it.overlaps && !it.fault.is_background());
-    let bounds: Vec<u64> = groups.map(|it| it.begin_ms).chain([plan.config.time_ms]).collect();
-    for [begin_ms, next_ms] in bounds.array_windows() {
+    let mut firsts = plan.faults.clone();
+    firsts.retain(|it| !it.overlaps && !it.fault.is_background());
+    let ends_ms = firsts.iter().skip(1).map(|next| next.begin_ms).chain([plan.config.time_ms]);
+    let mut dealt = BTreeSet::new();
+    for (Scheduled { begin_ms, fault, .. }, next_ms) in firsts.iter().zip(ends_ms) {
+        if fault.family() == Family::LogBackup && dealt.insert(fault.name) {
+            continue;
+        }
         let begin_ms = begin_ms + random.random_range(AFTER_MS);
         let length_ms =
             random.random_range(LENGTH_MS).min(next_ms.saturating_sub(begin_ms + CALM_MS));

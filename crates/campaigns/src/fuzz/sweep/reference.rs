@@ -11,7 +11,7 @@ const INTRODUCTION: &str = "\
 # Probes
 
 A *probe* is a short test that aims at one mechanism of TiKV. A [nightly run](nightly.md) begins with \
-those that its build has not had, and `fuzz --probe NAME` runs one: once, or with new seeds until the limit of `--for`.
+those that its build has not had, and `fuzz --target binaries --probe NAME` runs one: once, or with new seeds until the limit of `--for`.
 The times exclude starting the cluster and checking. A time limit under four hours cuts those that \
 generate their own requests or faults, down to a quarter or to 20 s.
 ";
@@ -56,7 +56,10 @@ const SUBJECTS: &[(&str, &str)] = &[
     ("batched-reads", "Point reads that TiKV merges into batches"),
     ("read-paths-leaders", "Read paths with leader transfers"),
     ("read-paths-faults", "Read paths under load and faults"),
-    ("log-backup", "[Checkpoints](read-paths.md#log-backup) after failed uploads, pauses and restarts"),
+    (
+        "log-backup",
+        "[Checkpoints](read-paths.md#log-backup) after failed uploads, pauses and restarts",
+    ),
     ("hung-backup", "Checkpoints after uploads that hang"),
     ("deleted-keys", "Deleted keys on every replica, under slow GC and snapshots"),
     ("pd-restarts", "Requests to a member of PD that is starting"),

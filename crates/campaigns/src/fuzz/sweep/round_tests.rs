@@ -139,6 +139,20 @@ fn a_round_disturbs_only_the_background_work_that_it_checks() {
 }
 
 #[test]
+fn the_probe_of_log_backups_has_each_of_their_faults_once_without_a_stall() {
+    let space = space(BinariesConfig::default());
+    for step in chosen_steps(1, &space, &["log-backup".into()]).take(10) {
+        let faults = plan_of(&step, &space).faults;
+        let is_alone = |at: usize| faults.get(at + 1).is_none_or(|next| !next.overlaps);
+        for name in ["backup-storage-error", "pause-log-backup", "restart-log-backup"] {
+            let first = faults.iter().position(|it| it.fault.name == name);
+            assert!(first.is_some_and(is_alone), "{name}: {faults:?}");
+        }
+        assert!(faults.iter().any(|it| it.overlaps));
+    }
+}
+
+#[test]
 fn a_covered_probe_runs_only_by_name_and_the_rounds_have_its_workload_and_faults() {
     let space = space(BinariesConfig::default());
     let plans = rounds(&space, 12);

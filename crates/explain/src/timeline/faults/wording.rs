@@ -27,7 +27,7 @@ pub(super) fn of_step(line: &FaultEvent, has_store: bool) -> (Kind, String) {
         (Step::StartAbandoning, _) => plain(Kind::Disturbed, "clients began to abandon commits"),
         (Step::StopAbandoning, _) => plain(Kind::Restored, "clients finished their commits again"),
         (Step::StartBackupFault, _) => plain(Kind::Disturbed, "the log backup was interrupted"),
-        (Step::StopBackupFault, _) => plain(Kind::Restored, "the log backup could continue"),
+        (Step::StopBackupFault, _) => plain(Kind::Restored, "the fault of the log backup ended"),
         (Step::StartChurn, _) => plain(Kind::Disturbed, "PD began to shuffle regions"),
         (Step::StopChurn, _) => plain(Kind::Restored, "PD stopped shuffling regions"),
         (_, StepKind::AsksPd) => {

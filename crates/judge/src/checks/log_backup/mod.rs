@@ -19,7 +19,7 @@ use evidence::{
         observers::{PathEnd, ReadPathsReport},
     },
 };
-use findings::{Finding, Subject};
+use findings::{Finding, Requested, Status, Subject, Topic};
 use gaps::{Gap, Gaps};
 use histories::{Attempt, EventRef, jsonl::Text};
 use nemesis::{BackupFault, Family, Fault, Verb};
@@ -104,7 +104,7 @@ impl LogBackupCheck {
         let circumstance = match () {
             () if *was_reached_before => ", after a restart of the task",
             () if passed_by.follows_outage => ", after an outage of the storage",
-            () if passed_by.precedes_resumption => ", from before a pause of the task",
+            () if passed_by.precedes_resumption => ", soon after the task had resumed",
             () => "",
         };
         format!(
@@ -118,6 +118,15 @@ impl LogBackupCheck {
             arrival.as_deref().unwrap_or("never arrived"),
         )
     }
+}
+
+/// The read path has not passed if its restores only happened to miss the gaps.
+fn with_failed_path(mut goals: Vec<Requested>) -> Vec<Requested> {
+    for goal in goals.iter_mut().filter(|goal| goal.topic == Topic::ReadPath && goal.name == NAME) {
+        goal.result = Status::Failed;
+        goal.detail = "a checkpoint passed commits that the storage lacked".into();
+    }
+    goals
 }
 
 /// Returns false for the faults after which a store certainly has the files that it has not uploaded.
@@ -171,7 +180,11 @@ impl Check for LogBackupCheck {
         for gap in &self.gaps.all {
             by_cause.entry(self.cause(gap, facts)).or_default().push(gap);
         }
-        Outcome::of(by_cause.iter().map(|(cause, gaps)| self.finding(*cause, gaps)))
-            .covering("commits", self.gaps.passed)
+        let findings = by_cause.iter().map(|(cause, gaps)| self.finding(*cause, gaps));
+        let mut outcome = Outcome::of(findings).covering("commits", self.gaps.passed);
+        if !by_cause.is_empty() {
+            outcome.corrected_goals = Some(with_failed_path(facts.goals.to_vec()));
+        }
+        outcome
     }
 }

@@ -5,6 +5,7 @@ use crate::{
     RunVerdict::{Unknown, Valid},
     checks::tests::samples::{Run, Sample, nemesis, pair, pause, traffic},
 };
+use findings::{Requested, Status, Topic};
 use serde_json::{Value, json};
 
 /// A write of `log/KEY` that commits at `ts`, and began just before.
@@ -119,6 +120,13 @@ fn a_commit_must_be_stored_when_the_first_checkpoint_of_its_region_passes_it() {
         assert_eq!(causes(&run), vec![None; gaps], "{case}");
         assert_eq!(run.assess().result() == Valid, gaps == 0, "{case}");
     }
+}
+
+#[test]
+fn a_gap_fails_the_read_path_of_the_log_and_no_other() {
+    let passed = |path| Requested::new(Topic::ReadPath, path, Status::Passed, "");
+    let goals = super::with_failed_path(vec![passed("backup"), passed(NAME)]);
+    assert_eq!([goals[0].result, goals[1].result], [Status::Passed, Status::Failed]);
 }
 
 #[test]
