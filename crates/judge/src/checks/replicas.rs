@@ -5,7 +5,7 @@
 
 use crate::{
     checks::{
-        check::{Check, Outcome, SoFar, announced, missing},
+        check::{Check, Outcome, SoFar, announced, missing, vacuous},
         claim::{Claim, Premise},
         facts::Facts,
     },
@@ -27,6 +27,7 @@ pub(crate) struct ReplicaCheck {
     comparison: Option<ReplicaComparison>,
     is_damaged: bool,
     watched: ReplicaWatch,
+    was_watched: bool,
 }
 
 impl ReplicaCheck {
@@ -51,6 +52,7 @@ impl EventReader for ReplicaCheck {
 
     fn observe(&mut self, event: EventRef<'_>, _: &[Attempt]) -> Result<(), MalformedRecord> {
         if let Some(ReplicaWatch { replicas, differences }) = evidence::read(event)? {
+            self.was_watched = true;
             self.watched.replicas = self.watched.replicas.saturating_add(replicas);
             self.watched.differences.extend(differences);
             self.watched.differences.truncate(ReplicaComparison::LISTED_MAX);
@@ -90,7 +92,11 @@ impl Check for ReplicaCheck {
             outcome = outcome.covering("replicas during the run", self.watched.replicas);
         }
         if facts.header.promises(ReplicaWatch::PROMISE) && self.watched.replicas == 0 {
-            let gap = missing("no replicas were compared while the clients worked");
+            // Faults or a slow machine can use up each attempt's brief time. The comparison after
+            // healing shows whether replicas can be read at all.
+            let sentence = "no replicas were compared while the clients worked";
+            let was_too_short = self.was_watched && self.comparison.is_some();
+            let gap = if was_too_short { vacuous(sentence) } else { missing(sentence) };
             outcome.claims.push(Claim::new(gap, [Premise::FullLength]));
         }
         if self.is_damaged {
@@ -160,7 +166,24 @@ mod tests {
         checks::tests::samples::{Run, nemesis, traffic},
         pipeline::prefix::tests::stop,
     };
+    use findings::Gap;
     use serde_json::json;
+
+    #[test]
+    fn a_watch_that_finished_no_comparison_was_too_short_if_the_last_one_succeeds() {
+        let agreed = json!({ "comparison": { "regions": 1, "replicas": 3, "keys": 1 } });
+        let watch = nemesis(8, "replica-watch", json!({ "replicas": 0 }));
+        let end = nemesis(9, "replica-comparison", agreed);
+        for (events, gap) in [
+            ([&watch[..], &end].concat(), Gap::TooShort),
+            (end, Gap::Unexplained),
+            (watch, Gap::Unexplained),
+        ] {
+            let header = json!({ "replica-comparison": true, "replica-watch": true });
+            let verdict = Run::new(header, &[&traffic(), &events]).assess();
+            assert_eq!((verdict.result(), Gap::of(&verdict.findings).0), (Unknown, gap));
+        }
+    }
 
     #[test]
     fn replicas_must_have_agreed_during_the_run_even_if_they_do_at_its_end() {
