@@ -13,7 +13,7 @@ use prost::Message;
 use proto::pdpb::{GetClusterInfoResponse, GetMinTsRequest, GetMinTsResponse, RequestHeader};
 use std::{error::Error, time::Duration};
 use tokio::time::timeout;
-use tonic::Status;
+use tonic::{Code, Status};
 
 /// A member holds most requests until it serves, or until PD has a leader.
 const RESPONSE_WITHIN: Duration = Duration::from_secs(5);
@@ -100,8 +100,7 @@ impl PdReader {
             Ok(None) => return MemberState::Absent,
             Ok(Some(response)) => response,
         };
-        let info = response.ok().and_then(|it| GetClusterInfoResponse::decode(&*it).ok());
-        if info.and_then(|it| it.header?.error).is_some() {
+        if says_not_started(response) {
             return MemberState::Starting;
         }
         if self.with_header.is_none() {
@@ -159,10 +158,28 @@ impl PdReader {
     }
 }
 
+/// PD 8.5 says in the header of its response that it has not started, and later ones by a status.
+fn says_not_started(cluster_info: Result<Vec<u8>, Status>) -> bool {
+    match cluster_info {
+        Ok(bytes) => {
+            let info = GetClusterInfoResponse::decode(&*bytes).ok();
+            info.and_then(|info| info.header?.error).is_some()
+        }
+        Err(status) => status.code() == Code::Unavailable,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use tokio::net::TcpListener;
+
+    #[test]
+    fn a_member_that_is_unavailable_has_not_started_but_one_without_the_method_has() {
+        assert!(says_not_started(Err(Status::unavailable("server not started"))));
+        assert!(!says_not_started(Err(Status::unimplemented(""))));
+        assert!(!says_not_started(Ok(Vec::new())));
+    }
 
     #[tokio::test]
     async fn an_open_port_is_silent_and_a_broken_connection_is_no_response() {
