@@ -173,10 +173,12 @@ NEW      failover: region 7 did not serve (lost progress; 1 run, first after 3 s
          {run} --times 10
 known    flushed-lock-panic (crash; 1 run, first after 1 s)
          A store panics when a pipelined transaction reads a key that it only locked
+         Affects: TiKV from 8.0.0
          Workaround: Do not call LockKeys in a pipelined transaction
          {run}/episode-1.json
 known    reflushed-value (leak; 2 runs, first after 1 s)
          A long value is never collected if a pipelined transaction overwrites it
+         Affects: TiKV from 8.0.0
          Workaround: none is known
          {run}/episode-1.json"
             )
