@@ -109,7 +109,7 @@ fatal '[lib.rs:563] ["{message}"] [location=src/peer.rs:75]'; exit 1"#
 #[test]
 #[ignore = "long: runs real clusters"]
 fn a_store_with_a_wrong_hash_is_restarted_for_the_comparison_and_stays_one_finding() {
-    for (failed_starts, reason) in [(1, "agree after its restart"), (9, "could not be restarted")] {
+    for (failed_starts, reason) in [(1, "agreed once it had"), (9, "could not be restarted")] {
         let place = Place::new();
         let body = format!(
             r#"case $data in *tikv-3) ;; *) $serve "$@"; exit;; esac
