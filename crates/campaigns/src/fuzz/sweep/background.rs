@@ -51,7 +51,7 @@ pub(super) fn disturb(plan: &mut Plan) {
     let mut random = ChaCha8Rng::seed_from_u64(plan.config.seed);
     random.set_stream(4);
     let mut firsts = plan.faults.clone();
-    firsts.retain(|it| !it.overlaps && !it.fault.is_background());
+    firsts.retain(|scheduled| !scheduled.overlaps && !scheduled.fault.is_background());
     let ends_ms = firsts.iter().skip(1).map(|next| next.begin_ms).chain([plan.config.time_ms]);
     let mut dealt = BTreeSet::new();
     for (Scheduled { begin_ms, fault, .. }, next_ms) in firsts.iter().zip(ends_ms) {

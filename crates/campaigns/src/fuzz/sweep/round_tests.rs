@@ -145,10 +145,10 @@ fn the_probe_of_log_backups_has_each_of_their_faults_once_without_a_stall() {
         let faults = plan_of(&step, &space).faults;
         let is_alone = |at: usize| faults.get(at + 1).is_none_or(|next| !next.overlaps);
         for name in ["backup-storage-error", "pause-log-backup", "restart-log-backup"] {
-            let first = faults.iter().position(|it| it.fault.name == name);
+            let first = faults.iter().position(|scheduled| scheduled.fault.name == name);
             assert!(first.is_some_and(is_alone), "{name}: {faults:?}");
         }
-        assert!(faults.iter().any(|it| it.overlaps));
+        assert!(faults.iter().any(|scheduled| scheduled.overlaps));
     }
 }
 

@@ -145,7 +145,8 @@ fn a_known_crash_explains_an_unhealthy_cluster_only_while_its_server_is_the_one_
 
 #[test]
 fn a_known_crash_explains_a_feed_that_was_not_awaited_but_not_a_damaged_one() {
-    let sample = samples::all().iter().find(|it| it.check == "change-feed").expect("a sample");
+    let sample =
+        samples::all().iter().find(|sample| sample.check == "change-feed").expect("a sample");
     let mut run = sample.complete.clone().with(&sample.others);
     assert_eq!(run.assess().result(), Valid);
     run.feed.retain(|line| !line.contains("settled"));

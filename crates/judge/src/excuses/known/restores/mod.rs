@@ -83,7 +83,8 @@ impl<'a> Delayed<'a> {
             return self.commits.contains(&(key, commit_ts));
         }
         let later = self.gaps.checkpoints.iter().filter(|it| it.at_ns >= version.invoked_ns);
-        later.filter(|it| (self.by.may_affect)(it)).any(|it| it.checkpoint.covers(key))
+        let mut affected = later.filter(|reported| (self.by.may_affect)(reported));
+        affected.any(|reported| reported.checkpoint.covers(key))
     }
 
     /// Returns true if a restore to `ts` can have returned this value for lack of such commits.
@@ -130,7 +131,7 @@ fn explain(
     }
     if restore.is_from_log
         && let Some(Delayed { by, .. }) =
-            delayed.iter().find(|it| it.explains(key, restore.ts, value, versions))
+            delayed.iter().find(|delay| delay.explains(key, restore.ts, value, versions))
     {
         let sign = format!("without a commit that {} had kept from the storage", by.obstacle);
         return Some((by.bug, sentence(sign)));
